@@ -174,6 +174,8 @@ rules! {
     recent_limits_per_store: 10,
     /// Each [`crate::LetterRoom`] has the limits of dead letters to itself, and a notice that does not fit is counted.
     letter_rooms: 10,
+    /// An item keeps its earlier costs, each with the time from which it applied.
+    dated_costs: 10,
     /// The shortfall of a closed transfer occurs at the time that its request states.
     shortfalls_dated: 10,
 }

@@ -117,6 +117,8 @@ pub struct ImportRequest {
     pub decimal_mark: Option<String>,
     /// The currency of the costs for which the file states none.
     pub currency: Option<String>,
+    /// The time from which the costs apply.
+    pub cost_from: Option<String>,
     /// Only report what would change.
     pub dry_run: bool,
     /// Accept a large change, and what `zero_absent` erases.

@@ -4,10 +4,11 @@ use holdfast_model::{
     self as model, Action, Code, Command, ItemId, ItemName, Metadata, Quantity, Reference, ScaleLabel, Unit,
 };
 
-use super::{ItemCost, Launch, StopSale};
+use super::{DatedCost, ItemCost, Launch, StopSale};
 
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::parameters::present;
+use crate::wire::time::{self, Timestamp};
 
 /// The most items that one read of the catalog can name. Their ids must fit in the request line.
 pub const MAX_NAMED_ITEMS: usize = 200;
@@ -51,6 +52,15 @@ open_requests! {
         /// The current cost. If absent, it stays as it is. Null removes it. Needs model version 9.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         cost: Option<Option<ItemCost>>,
+        /// The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
+        /// cost applies from now. Needs model version 10.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "cost_from")]
+        cost_from: Option<Timestamp>,
+        /// Accepted and ignored, like `stopSale`.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        cost_history: Vec<DatedCost>,
         /// Accepted and ignored, so that an entry can be put back as it was read. A stop-sale has its own route.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -142,6 +152,9 @@ open_responses! {
         /// The current cost. A limited role and a store's copy do not get it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cost: Option<ItemCost>,
+        /// Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        cost_history: Vec<DatedCost>,
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         stop_sale: Option<StopSale>,
@@ -154,6 +167,10 @@ open_responses! {
         /// True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         uncataloged: bool,
+        /// In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
+        /// make. Untracked and merged items have none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        on_hand: Option<i64>,
     }
 
     /// The rules by which the cluster reads the labels of its stores' scales.
@@ -219,6 +236,11 @@ open_responses! {
     }
 }
 
+fn cost_from<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Timestamp>, D::Error> {
+    let text: Option<String> = serde::Deserialize::deserialize(deserializer)?;
+    Ok(time::parse_member("costFrom", text.as_deref()).map_err(serde::de::Error::custom)?.map(Into::into))
+}
+
 const fn is_tracked_by_default() -> bool {
     true
 }
@@ -256,6 +278,7 @@ impl CatalogEntry {
         (details.category, details.supplier, details.attributes) =
             (self.category, self.supplier, self.attributes);
         details.cost = self.cost.map(|cost| cost.map(Into::into));
+        details.cost_from = self.cost_from.map(Timestamp::get);
         Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
             tagged.item_details = details.if_any().cloned().map(Box::new);
             (tagged.correction, tagged.tracked) = (self.correction, self.tracked);
@@ -300,6 +323,10 @@ impl From<&model::CatalogItem> for CatalogItem {
         let codes = entry.codes.iter().cloned().map(|(code, qty)| CatalogCode { code, qty });
         let components =
             entry.components.iter().cloned().map(|(item_id, qty)| CatalogComponent { item_id, qty });
+        let costs = if entry.tagged.has_cost_history() { entry.tagged.costs() } else { Vec::new() };
+        let costs = costs
+            .into_iter()
+            .map(|(from, cost)| DatedCost { from: time::rfc3339(from), cost: cost.map(Into::into) });
         Self {
             item_id: entry.item.clone(),
             name: entry.name.clone(),
@@ -312,10 +339,12 @@ impl From<&model::CatalogItem> for CatalogItem {
             supplier: entry.tagged.supplier.clone(),
             attributes: entry.tagged.attributes.clone(),
             cost: entry.tagged.cost.map(Into::into),
+            cost_history: costs.collect(),
             stop_sale: entry.tagged.stop_sale.as_deref().map(Into::into),
             launch: entry.tagged.launch.as_deref().map(Into::into),
             version: Some(entry.version()),
             uncataloged: false,
+            on_hand: None,
         }
     }
 }
@@ -327,10 +356,10 @@ impl CatalogItem {
         Self { version: None, uncataloged: true, ..Self::from(&model::CatalogItem::new(item)) }
     }
 
-    /// Removes the cost, and with it the version: that is a hash from which the cost could be guessed.
+    /// Removes the cost and its history, and with them the version: that is a hash from which a cost could be guessed.
     pub fn hide_cost(&mut self) {
-        if self.cost.take().is_some() {
-            self.version = None;
+        if self.cost.is_some() || !self.cost_history.is_empty() {
+            (self.cost, self.cost_history, self.version) = (None, Vec::new(), None);
         }
     }
 }

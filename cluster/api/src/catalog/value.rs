@@ -7,7 +7,7 @@ use holdfast_model::{Amount, Currency, MAX_TOTAL, Unit};
 use crate::wire::macros::{open_requests, open_responses};
 
 open_requests! {
-    /// The current cost of a piece, or of one whole unit such as a kilogram.
+    /// The cost of a piece, or of one whole unit such as a kilogram.
     ItemCost {
         /// The amount in minor units, such as cents.
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
@@ -20,6 +20,16 @@ open_requests! {
 }
 
 open_responses! {
+    /// One of an item's costs, which applied until the next.
+    DatedCost {
+        /// The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970.
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::utc"))]
+        from: String,
+        /// The cost. Absent if it was removed at that time.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cost: Option<ItemCost>,
+    }
+
     /// A value at cost.
     Money {
         /// The amount in minor units, such as cents. It can be negative.

@@ -6,6 +6,7 @@ use std::str::FromStr;
 use holdfast_model::{Action, Command, Inventory, ItemDetails, RerouteSearches, StoreChange, UtcMillis};
 
 use super::args::{Args, Failure, number};
+use super::show::Show;
 
 /// The command that `name` stands for, or `None` if it is not a command of the model.
 pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> {
@@ -41,7 +42,8 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
 pub fn item_details(args: &mut Args) -> Result<Option<ItemDetails>, Failure> {
     let mut details = ItemDetails::default();
     (details.category, details.supplier) = (changed(args, "category")?, changed(args, "supplied_by")?);
-    details.cost = args.amount_of("cost")?.map(Some);
+    details.cost = args.amount_of("cost")?.map(Some).or(args.flag("no_cost").then_some(None));
+    details.cost_from = args.parse("cost_from")?.map(UtcMillis);
     Ok((details != ItemDetails::default()).then_some(details))
 }
 
@@ -62,6 +64,13 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<S
             let name = it.name.as_ref().map_or("without a name", |name| name.as_str());
             format!("{store} {name}: {}, pause {from}..{until}", it.state.name())
         })),
+        "costs" => {
+            let tags = inventory.item_tags(&args.word("an item")?.parse()?);
+            let costs = tags.costs().into_iter().map(|(from, cost)| {
+                format!("{} from {}", cost.map_or_else(|| "none".to_owned(), |cost| cost.show()), from.0)
+            });
+            vec![Vec::from_iter(costs).join(", ")]
+        }
         "stopped_items" => inventory.stopped_items().iter().map(ToString::to_string).collect(),
         "counted" => {
             let item = args.word("an item")?.parse()?;

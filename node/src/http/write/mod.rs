@@ -7,6 +7,7 @@ mod admin;
 mod admission;
 mod attempt;
 mod background;
+mod cost_dates;
 mod count_lookup;
 mod dead_letter_share;
 mod execute;

@@ -10,6 +10,7 @@ from holdfast import types
 
 EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.ApiKey: ("limitedRoles",),
+    types.CatalogItem: ("costHistory",),
     types.Movement: ("signals",),
     types.OffSale: ("upcoming",),
     types.Order: (

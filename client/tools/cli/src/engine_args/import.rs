@@ -64,6 +64,10 @@ pub struct Import {
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late
     #[arg(long, conflicts_with = "no_catalog")]
     correction: bool,
+    /// The file's costs apply from this date or RFC 3339 time, and replace any later ones. A date begins in this machine's time
+    /// zone [default: now]
+    #[arg(long, value_name = "DATE|TIME", value_parser = clock::past_day_or_time, conflicts_with = "no_catalog")]
+    cost_from: Option<Timestamp>,
     /// Add up lines with the same store and item, instead of rejecting that row. Lines of different lots or bins are always added up
     #[arg(long, conflicts_with = "drop_duplicates")]
     sum_duplicates: bool,
@@ -92,6 +96,7 @@ impl Import {
             max_change: self.max_change,
             physical_count: self.physical_count,
             correction: self.correction,
+            cost_from: self.cost_from.map(Timestamp::get),
             sum_duplicates: self.sum_duplicates,
             dry_run: self.dry_run,
             max_listed: self.max_listed,

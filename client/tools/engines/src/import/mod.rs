@@ -25,7 +25,7 @@ use std::path::PathBuf;
 
 use holdfast_files::columns::{ImportArgs, StockArgs};
 use holdfast_sdk::Client;
-use holdfast_sdk::model::UtcMillis;
+use holdfast_sdk::model::{UtcMillis, VERSION_10};
 
 pub use self::checks::max_change::MaxChange;
 pub(crate) use self::commands::create;
@@ -34,6 +34,7 @@ pub use self::modes::as_of::AsOf;
 use self::read::ImportFile;
 use self::steps::Import;
 use crate::Task;
+use crate::cluster::model_version;
 use crate::files::paths::check_outputs;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
@@ -70,6 +71,8 @@ pub struct ImportOptions {
     pub physical_count: bool,
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late.
     pub correction: bool,
+    /// The time from which the file's costs apply, if not from now.
+    pub cost_from: Option<UtcMillis>,
     /// Add up lines with the same store and item.
     pub sum_duplicates: bool,
     /// Print what would change, without changing the cluster or writing the reject file.
@@ -94,7 +97,11 @@ impl ImportOptions {
         let reject_path = self.reject_file.clone().unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         check_outputs(&self.file, &[reject_path.as_path()])?;
         self.check_flags()?;
-        let file = ImportFile::read(&self, client, out, &reject_path).await?;
+        if self.cost_from.is_some() && !model_version::is_reached(client, VERSION_10).await? {
+            return Err(Failure::Check(model_version::needed_by("--cost-from", VERSION_10)));
+        }
+        let mut file = ImportFile::read(&self, client, out, &reject_path).await?;
+        file.entries.cost_from = self.cost_from;
         Import { options: &self, client, out, file }.execute(&reject_path).await
     }
 

@@ -73,6 +73,11 @@ pub fn entry_of(item: api::CatalogItem) -> CatalogItem {
     (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
     (entry.tagged.category, entry.tagged.supplier) = (item.category, item.supplier);
     (entry.tagged.attributes, entry.tagged.cost) = (item.attributes, item.cost.map(Into::into));
+    if !item.cost_history.is_empty() {
+        let dated =
+            |it: api::DatedCost| (api::time::parse(&it.from).unwrap_or_default(), it.cost.map(Into::into));
+        entry.tagged.set_costs(item.cost_history.into_iter().map(dated));
+    }
     entry.tagged.stop_sale = item.stop_sale.map(|stated| {
         let mut stop = StopSale::default();
         stop.reason = Reason::new(stated.reason).ok();
@@ -94,6 +99,11 @@ pub fn reduced(before: &CatalogItem, after: &CatalogItem) -> Option<CatalogItem>
         reduced.components.clear();
     }
     (reduced != *before).then_some(reduced)
+}
+
+/// Changes the details of a [`put`].
+pub fn with_details(put: Command, change: impl FnOnce(&mut ItemDetails)) -> Command {
+    put.with_tagged(|it| change(it.item_details.get_or_insert_default()))
 }
 
 /// Builds the command that changes an entry. It is safe to repeat.

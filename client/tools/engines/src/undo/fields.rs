@@ -1,7 +1,7 @@
 //! Decides, without I/O, which values of a row's settings or of a catalog entry an undo restores: those that still are as the run left them.
 
 use holdfast_sdk::api;
-use holdfast_sdk::model::CatalogItem;
+use holdfast_sdk::model::{CatalogItem, TaggedItem};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -37,6 +37,40 @@ fn take_back<T: Clone + PartialEq>(value: &mut T, before: &T, after: &T) {
     if value == after {
         value.clone_from(before);
     }
+}
+
+/// Removes the costs that a change has added, and restores those that it has replaced. A cost that was set since stays, and still
+/// replaces those after it.
+fn take_back_costs(tags: &mut TaggedItem, before: &TaggedItem, after: &TaggedItem) {
+    let [current, before, after] = [&*tags, before, after].map(TaggedItem::costs);
+    let is_added = |cost: &_| after.contains(cost) && !before.contains(cost);
+    // A cost that was dated earlier since has replaced the whole change.
+    if after.last().is_some_and(|last| !current.contains(last)) && !current.iter().any(is_added) {
+        return;
+    }
+    let next = current.iter().find(|cost| after.last().is_none_or(|last| cost.0 > last.0));
+    let replaced =
+        before.iter().filter(|cost| !after.contains(cost) && next.is_none_or(|next| cost.0 < next.0));
+    let mut costs = Vec::from_iter(replaced.chain(current.iter().filter(|cost| !is_added(cost))).copied());
+    costs.sort_by_key(|(from, _)| *from);
+    tags.set_costs(costs);
+}
+
+/// Lists the costs that an undo removes and restores, if it leaves the current one as it is.
+pub fn describe_earlier_costs(current: &TaggedItem, result: &TaggedItem) -> Option<FieldUndo> {
+    let (before, after) = (current.costs(), result.costs());
+    let [removed, restored] = [(&before, &after), (&after, &before)].map(|(own, other)| {
+        let changed = own.iter().filter(|cost| !other.contains(cost));
+        Value::from_iter(changed.map(
+            |&(from, cost)| json!({"from": api::time::rfc3339(from), "cost": cost.map(api::ItemCost::from)}),
+        ))
+    });
+    (current.cost == result.cost && before != after).then_some(FieldUndo {
+        field: "costHistory",
+        before: removed,
+        after: restored,
+        reason: None,
+    })
 }
 
 impl Fields for Settings {
@@ -77,7 +111,7 @@ impl Fields for CatalogItem {
         take_back(&mut tagged.category, &old.category, &new.category);
         take_back(&mut tagged.supplier, &old.supplier, &new.supplier);
         take_back(&mut tagged.attributes, &old.attributes, &new.attributes);
-        take_back(&mut tagged.cost, &old.cost, &new.cost);
+        take_back_costs(tagged, old, new);
         take_back(&mut tagged.stop_sale, &old.stop_sale, &new.stop_sale);
         if self.codes == after.codes {
             return self.codes.clone_from(&before.codes);
@@ -135,5 +169,39 @@ impl<T: Fields> FieldHistory<T> {
             })
         };
         T::NAMES.iter().filter_map(describe).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_sdk::model::{Amount, UtcMillis};
+
+    use super::*;
+
+    #[test]
+    fn an_undo_removes_its_runs_costs_and_restores_those_that_they_replaced() {
+        // Each cost is a digit for its amount and one for its time.
+        let tags = |costs: &[u8]| {
+            let mut tags = TaggedItem::default();
+            let amount = |cost: u8| Amount::new((cost / 10).into(), "EUR".parse().unwrap()).ok();
+            tags.set_costs(costs.iter().map(|&cost| (UtcMillis((cost % 10).into()), amount(cost))));
+            tags
+        };
+        let cases: [[&[u8]; 4]; 9] = [
+            [&[11], &[11, 22], &[11, 22], &[11]],
+            [&[11], &[11, 22], &[11, 22, 33], &[11, 33]],
+            [&[11], &[11, 22], &[11, 22, 13], &[11]],
+            [&[], &[22], &[22, 33], &[33]],
+            [&[11, 23, 35], &[11, 42], &[11, 42], &[11, 23, 35]],
+            [&[11, 23, 35], &[11, 42], &[11, 42, 54], &[11, 23, 54]],
+            [&[11, 23], &[11, 42], &[11, 52], &[11, 52]],
+            [&[11, 23], &[11], &[11], &[11, 23]],
+            [&[10], &[20], &[20, 33], &[10, 33]],
+        ];
+        for case in cases {
+            let [before, after, mut current, expected] = case.map(tags);
+            take_back_costs(&mut current, &before, &after);
+            assert_eq!(current, expected, "{case:?}");
+        }
     }
 }

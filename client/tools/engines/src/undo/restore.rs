@@ -5,16 +5,17 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use holdfast_sdk::api::{BatchCommand, NewStopSale, Problem, RecordedValues, RunChange};
-use holdfast_sdk::model::{CatalogItem, Command, ItemId, Reply, RunId, Unit};
+use holdfast_sdk::api::{self, BatchCommand, NewStopSale, Problem, RecordedValues, RunChange};
+use holdfast_sdk::model::{CatalogItem, Command, ItemId, Reply, RunId, Unit, VERSION_10};
 use holdfast_sdk::{Client, Error};
 
-use super::fields::{CHANGED_SINCE, FieldHistory};
+use super::fields::{CHANGED_SINCE, FieldHistory, describe_earlier_costs};
 use super::plan::{RowOutcome, RowUndo};
 use super::report::Report;
+use crate::cluster::model_version;
 use crate::output::failure::refusal_message;
 use crate::output::row_name::RowId;
-use crate::runs::changes::{self, Settings, entry_of, put, recorded, reduced};
+use crate::runs::changes::{self, Settings, entry_of, put, recorded, reduced, with_details};
 use crate::runs::{BATCH, undo_id};
 
 const UNIT_IN_USE: &str = "the item has stock in this unit";
@@ -109,14 +110,26 @@ impl Restoration {
             return;
         }
         let entry = |values: RecordedValues| {
-            values.entry.map_or_else(|| CatalogItem::new(item_id.clone()), |it| entry_of(*it))
+            let mut entry =
+                values.entry.map_or_else(|| CatalogItem::new(item_id.clone()), |it| entry_of(*it));
+            entry.tagged.cost_since =
+                values.cost_since.as_deref().and_then(api::time::parse).unwrap_or_default();
+            entry
         };
+        let is_created = before.entry.is_none();
+        let (mut before, after) = (entry(before), entry(after));
+        // A new entry has inherited any earlier costs from a deleted one.
+        if is_created {
+            before
+                .tagged
+                .set_costs(after.tagged.costs().into_iter().chain([(after.tagged.cost_since, None)]));
+        }
         let history = self.entries.entry(item_id.clone()).or_insert_with(|| EntryHistory {
-            is_created: before.entry.is_none(),
+            is_created,
             is_gone: current.entry.as_ref().is_none_or(|entry| entry.merged_into.is_some()),
             fields: FieldHistory { changes: Vec::new(), current: entry(current) },
         });
-        history.fields.changes.push((entry(before), entry(after)));
+        history.fields.changes.push((before, after));
     }
 
     /// Takes note of the undo of a row's stock, and adds to its outcome what becomes of its settings.
@@ -174,6 +187,8 @@ impl Restoration {
         report: &mut Report,
     ) -> Result<(), Error> {
         let mut plans = Vec::new();
+        let has_dated_costs =
+            !self.entries.is_empty() && model_version::is_reached(client, VERSION_10).await?;
         for (item, history) in &self.entries {
             let mut current = history.fields.current.clone();
             if history.is_gone {
@@ -191,7 +206,7 @@ impl Restoration {
                 };
             }
             current.tagged.stop_sale.clone_from(&target.tagged.stop_sale);
-            plans.push(EntryPlan { history, current, target });
+            plans.push(EntryPlan { history, current, target, has_dated_costs });
         }
         for part in plans.chunks_mut(BATCH) {
             send(client, &Vec::from_iter(part.iter_mut().map(|plan| plan.release_codes(undo))), dry_run)
@@ -207,7 +222,9 @@ impl Restoration {
                     refusal = send(client, &[plan.commands(undo)], dry_run).await?.remove(0);
                 }
                 let result = if refusal.is_some() { &plan.current } else { &plan.target };
-                let fields = plan.history.fields.describe(result, refusal.as_deref().unwrap_or(UNIT_IN_USE));
+                let mut fields =
+                    plan.history.fields.describe(result, refusal.as_deref().unwrap_or(UNIT_IN_USE));
+                fields.extend(describe_earlier_costs(&plan.current.tagged, &result.tagged));
                 report.record_fields(None, &result.item, fields, refusal.is_some());
             }
         }
@@ -220,11 +237,14 @@ struct EntryPlan<'a> {
     history: &'a EntryHistory,
     current: CatalogItem,
     target: CatalogItem,
+    has_dated_costs: bool,
 }
 
 impl EntryPlan<'_> {
     fn deletes(&self) -> bool {
-        self.history.is_created && self.target == CatalogItem::new(self.target.item.clone())
+        let mut blank = CatalogItem::new(self.target.item.clone());
+        blank.tagged.set_costs(self.target.tagged.costs());
+        self.history.is_created && self.target == blank && blank.tagged.cost.is_none()
     }
 
     /// Gives up the codes and components that other entries may get back. Only an entry's last write marks it as restored.
@@ -236,12 +256,22 @@ impl EntryPlan<'_> {
     }
 
     fn commands(&self, undo: Option<RunId>) -> Vec<BatchCommand> {
-        let command = if self.deletes() {
+        let costs = self.target.tagged.costs();
+        let restores_costs = self.has_dated_costs && costs != self.current.tagged.costs();
+        let mut restored = if self.deletes() { self.current.clone() } else { self.target.clone() };
+        let mut commands = Vec::new();
+        if restores_costs {
+            // This precedes a deletion too, which keeps an entry's costs.
+            restored.tagged.set_costs(costs.clone());
+            let command = put(Some(&self.current), &restored, true, true);
+            commands.push(with_details(command, |it| (it.cost, it.costs) = (None, Some(costs))));
+        } else if restored != self.current {
+            commands.push(put(Some(&self.current), &restored, true, true));
+        }
+        if self.deletes() {
             let delete = Command::DeleteCatalogItem { item: self.target.item.clone() };
-            Some(delete.with_tagged(|it| it.if_version = Some(self.current.version())))
-        } else {
-            (self.current != self.target).then(|| put(Some(&self.current), &self.target, true, true))
-        };
-        Vec::from_iter(command.map(|command| recorded(command, undo)))
+            commands.push(delete.with_tagged(|it| it.if_version = Some(restored.version())));
+        }
+        Vec::from_iter(commands.into_iter().map(|command| recorded(command, undo)))
     }
 }

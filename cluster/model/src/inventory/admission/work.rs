@@ -46,6 +46,8 @@ pub(super) const DELIVERY: u64 = 60;
 const COMPARISON: u64 = 3;
 /// A catalog entry's code or component.
 const CODE: u64 = 6000;
+/// One cost of an item's history, which a put copies and hashes several times.
+const DATED_COST: u64 = 500;
 /// An item or a count of a stocktake.
 const STOCKTAKE_RECORD: u64 = 2000;
 /// Sharing one record of a stocktake with a snapshot, as its first change after that does.
@@ -218,6 +220,12 @@ impl Admission<'_> {
         }
     }
 
+    fn cost_history_work(&self, item: &crate::ItemId, options: &crate::TaggedOptions) -> u64 {
+        let stated = options.item_details.as_ref().and_then(|it| it.costs.as_ref()).map_or(0, Vec::len);
+        let kept = self.inventory.catalog.kept_tags(item);
+        (stated + if kept.has_cost_history() { kept.costs().len() } else { 0 }) as u64 * DATED_COST
+    }
+
     /// A change of an item's unit reads each of its rows.
     fn unit_check_work(&self, item: &crate::ItemId) -> u64 {
         self.inventory.item_slots(item).len() as u64 * PAIR
@@ -259,6 +267,7 @@ impl Admission<'_> {
                     count(1 + entry.codes.len() + entry.components.len())
                         .min(count(2 * crate::MAX_ITEM_PARTS))
                         * CODE
+                        + self.cost_history_work(&entry.item, &options.tagged)
                         + options.tagged.unit.as_ref().map_or(0, |_| self.unit_check_work(&entry.item))
                 }
                 Command::DeleteCatalogItem { item } => {

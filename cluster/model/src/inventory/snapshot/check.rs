@@ -12,7 +12,7 @@ use crate::collections::interner::hash_of;
 use crate::collections::slab::{Identified, Slab};
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::catalog::CatalogEntry;
+use crate::inventory::tables::catalog::{CatalogEntry, EntryContent};
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::{Order, OrderTags};
@@ -21,7 +21,7 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::Transfer;
-use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderId, OrderStatus, Seq, StocktakeId, TransferId};
+use crate::{HoldId, HoldKind, ItemId, OrderId, OrderStatus, Seq, StocktakeId, TransferId};
 
 impl Frozen {
     /// Checks that [`Inventory::restore`] would rebuild this state from `chunks`, in a fraction of the memory.
@@ -195,7 +195,7 @@ impl LargeTables for TableSummary {
         at.stocktakes.get(id).is_some()
     }
 
-    fn add_catalog_entry(&mut self, _: &mut Inventory, id: &ItemId, item: Option<&CatalogItem>) -> bool {
+    fn add_catalog_entry(&mut self, _: &mut Inventory, id: &ItemId, item: EntryContent<'_>) -> bool {
         add(&mut self.sums.registry, CatalogEntry::new(id, item).digest());
         self.catalog.push(hash_of(id.as_str()));
         true

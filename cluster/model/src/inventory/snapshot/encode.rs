@@ -122,8 +122,10 @@ impl Frozen {
         let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
         let promises = self.extras.iter().filter_map(|(row, extra)| Some((row, extra.promises()?)));
         let buffers = self.extras.iter().map(|(row, extra)| (row, extra.planned_buffer));
-        let catalog =
-            self.catalog.iter().map(|entry| (entry.view().ok_or_else(|| entry.item()), entry.tags().clone()));
+        let catalog = self
+            .catalog
+            .iter()
+            .map(|entry| (entry.view().ok_or_else(|| entry.item()), entry.kept_tags().clone()));
         let monitors = self.monitors.iter().map(|(store, monitor)| (store.clone(), monitor.clone()));
         in_turn([
             batches(orders, encoded_bytes, Chunk::OrderExtensions),

@@ -2,6 +2,7 @@
 
 use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::catalog::EntryContent;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::{Row, RowsBuilder};
@@ -9,7 +10,7 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::Transfer;
-use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderId, StocktakeId, TransferId};
+use crate::{HoldId, HoldKind, ItemId, OrderId, StocktakeId, TransferId};
 
 /// The destination of records that the restorer has validated. `at` is the state that is being restored.
 ///
@@ -33,7 +34,7 @@ pub(super) trait LargeTables {
     fn complete_order(&mut self, at: &mut Inventory, id: OrderId, set: impl FnOnce(&mut Order)) -> bool;
     fn add_key(&mut self, at: &mut Inventory, record: DedupRecord) -> bool;
     fn add_event(&mut self, at: &mut Inventory, record: DedupRecord) -> bool;
-    fn add_catalog_entry(&mut self, at: &mut Inventory, id: &ItemId, item: Option<&CatalogItem>) -> bool;
+    fn add_catalog_entry(&mut self, at: &mut Inventory, id: &ItemId, item: EntryContent<'_>) -> bool;
     fn add_stocktake_record(&mut self, at: &mut Inventory, id: StocktakeId, record: StocktakeRecord) -> bool;
 }
 
@@ -116,7 +117,7 @@ impl LargeTables for FullTables {
         at.stocktakes.put(id, record)
     }
 
-    fn add_catalog_entry(&mut self, at: &mut Inventory, id: &ItemId, item: Option<&CatalogItem>) -> bool {
+    fn add_catalog_entry(&mut self, at: &mut Inventory, id: &ItemId, item: EntryContent<'_>) -> bool {
         at.catalog.slot(id).is_none().then(|| at.catalog.set(id, item)).is_some()
     }
 }

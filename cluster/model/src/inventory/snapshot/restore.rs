@@ -23,7 +23,7 @@ use crate::inventory::tables::slots::RowSlot;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::MODEL_VERSION;
-use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderSelection, StoreId};
+use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderSelection, StoreId, TaggedItem};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -301,10 +301,12 @@ impl<T: LargeTables> Restorer<T> {
                 self.inventory.config.retention.unpaid_order_ms = ttl_ms;
                 Ok(())
             }
-            Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| self.load_catalog_entry(entry)),
-            Chunk::TaggedCatalog(entries) => entries.into_iter().try_for_each(|(entry, tagged)| {
-                self.load_catalog_entry(&entry.map(|entry| CatalogItem { tagged, ..entry }))
-            }),
+            Chunk::Catalog(entries) => {
+                entries.into_iter().try_for_each(|entry| self.load_catalog_entry(entry, TaggedItem::NONE))
+            }
+            Chunk::TaggedCatalog(entries) => {
+                entries.into_iter().try_for_each(|(entry, tagged)| self.load_catalog_entry(entry, tagged))
+            }
             Chunk::ScaleLabels(rules) => {
                 self.inventory.catalog.set_scale_labels(rules);
                 Ok(())
@@ -334,9 +336,19 @@ impl<T: LargeTables> Restorer<T> {
         }
     }
 
-    fn load_catalog_entry(&mut self, entry: &Result<CatalogItem, ItemId>) -> Result<(), RestoreError> {
-        let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
-        check(self.tables.add_catalog_entry(&mut self.inventory, id, entry.as_ref().ok()), "a catalog entry")
+    fn load_catalog_entry(
+        &mut self,
+        entry: Result<CatalogItem, ItemId>,
+        tagged: TaggedItem,
+    ) -> RestoreResult {
+        let is_added = match entry {
+            Ok(entry) => {
+                let entry = CatalogItem { tagged, ..entry };
+                self.tables.add_catalog_entry(&mut self.inventory, &entry.item, Ok(&entry))
+            }
+            Err(id) => self.tables.add_catalog_entry(&mut self.inventory, &id, Err(&tagged)),
+        };
+        check(is_added, "a catalog entry")
     }
 
     fn load_extra(&mut self, row: RowSlot, extra: RowExtra) -> RestoreResult {

@@ -172,10 +172,11 @@ impl Inventory {
         self.catalog.get(item)
     }
 
-    /// The unit, cost, category and other tagged fields of an item, or of the one that it was merged into.
+    /// The unit, cost, category and other tagged fields of an item, or of the one that it was merged into. A deleted entry leaves its past
+    /// costs and their unit.
     #[must_use]
     pub fn item_tags(&self, item: &ItemId) -> &TaggedItem {
-        self.catalog.tags(self.final_id(item))
+        self.catalog.kept_tags(self.final_id(item))
     }
 
     /// Up to `limit` items of a category for which a store has rows.

@@ -152,6 +152,7 @@ impl TaggedOptions {
             || self.order_events
             || self.receipt_notices.is_some()
             || self.blind
+            || matches!(&self.item_details, Some(details) if details.cost_from.is_some() || details.costs.is_some())
         {
             10
         } else if self.reporter.is_some()

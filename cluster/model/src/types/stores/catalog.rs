@@ -1,9 +1,12 @@
 //! The catalog: an item's name, the codes by which it is scanned, and the components of a kit. An entry is optional, and holds for
 //! every store.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::costs::DatedCost;
 use crate::codec::tagged::tagged;
 use crate::{
     Actor, Amount, Code, ItemId, ItemName, Launch, Metadata, Quantity, Reason, Reference, Unit, UtcMillis,
@@ -57,6 +60,10 @@ tagged! {
         8 => pub stop_sale: Option<Box<StopSale>>,
         /// Set while the item has a timed start or a limit per owner.
         9 => pub launch: Option<Box<Launch>>,
+        /// The time from which `cost` applies. It is 0 for a cost from before model version 10.
+        10 => pub cost_since: UtcMillis,
+        /// The costs before that time, oldest first, if there are any.
+        11 => pub(super) earlier_costs: Option<Arc<[DatedCost]>>,
     }
 }
 
@@ -83,6 +90,10 @@ tagged! {
         3 => pub attributes: Option<Option<Metadata>>,
         /// The new cost.
         4 => pub cost: Option<Option<Amount>>,
+        /// The time from which the new cost applies, in place of any later ones. Without it, or if it is in the future, that is now.
+        5 => pub cost_from: Option<UtcMillis>,
+        /// All costs, oldest first, in place of the item's history. An undo restores them with it.
+        6 => pub costs: Option<Vec<DatedCost>>,
     }
 }
 
@@ -97,25 +108,38 @@ impl TaggedItem {
         cost: None,
         stop_sale: None,
         launch: None,
+        cost_since: UtcMillis(0),
+        earlier_costs: None,
     };
 
-    pub(crate) fn with_details(self, details: ItemDetails) -> Self {
+    /// `now` is the time of the put if costs are dated.
+    pub(crate) fn with_details(mut self, details: ItemDetails, now: Option<UtcMillis>) -> Self {
+        if let Some(costs) = details.costs {
+            self.set_costs(costs);
+        }
+        match (details.cost, now, details.cost_from) {
+            (None, ..) => {}
+            (Some(cost), None, _) => self.cost = cost,
+            (Some(cost), Some(now), None) => self.change_cost(now, cost),
+            (Some(cost), Some(now), Some(from)) => self.set_cost_from(from.min(now), cost),
+        }
         Self {
             category: details.category.unwrap_or(self.category),
             supplier: details.supplier.unwrap_or(self.supplier),
             attributes: details.attributes.unwrap_or(self.attributes).filter(|pairs| !pairs.is_empty()),
-            cost: details.cost.unwrap_or(self.cost),
             ..self
         }
     }
 
     /// The fields of the target of a merge. It takes those that it lacks from its `alias`, whose goods it gets.
-    pub(crate) fn completed_from(self, alias: Self) -> Self {
+    pub(crate) fn completed_from(mut self, alias: Self) -> Self {
+        if self.cost.is_none() && (alias.cost.is_some() || !self.has_cost_history()) {
+            self.copy_costs(&alias);
+        }
         Self {
             category: self.category.or(alias.category),
             supplier: self.supplier.or(alias.supplier),
             attributes: self.attributes.or(alias.attributes),
-            cost: self.cost.or(alias.cost),
             stop_sale: self.stop_sale.or(alias.stop_sale),
             launch: self.launch.or(alias.launch),
             ..self
@@ -136,8 +160,24 @@ impl CatalogItem {
     /// that is deleted and put again with other content does not get its old version back.
     #[must_use]
     pub fn version(&self) -> u64 {
+        // Clients compute this from an entry that they have read, which does not state the time of an only cost.
+        if self.tagged.has_cost_history() {
+            self.hash_with(self.tagged.clone())
+        } else {
+            self.released_version()
+        }
+    }
+
+    /// The version as the import and the undo of release 0.5 compute it, which know no cost history.
+    pub(crate) fn released_version(&self) -> u64 {
+        self.hash_with(TaggedItem { cost_since: UtcMillis(0), earlier_costs: None, ..self.tagged.clone() })
+    }
+
+    fn hash_with(&self, mut tagged: TaggedItem) -> u64 {
+        // A put cannot change a launch, and a client that computes the version cannot read all of it.
+        tagged.launch = None;
         // 48 bits are exact in JavaScript and in a spreadsheet.
-        (xxh3_64(&codec::encode(&(self, &self.tagged))) >> 16).max(1)
+        (xxh3_64(&codec::encode(&(self, tagged))) >> 16).max(1)
     }
 }
 

@@ -3,6 +3,7 @@
 pub mod agent_report;
 pub mod agreement;
 pub mod catalog;
+mod costs;
 pub mod fact;
 pub mod heartbeat;
 pub mod launch;

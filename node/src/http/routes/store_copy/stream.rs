@@ -289,7 +289,10 @@ impl CopyStream {
             line.items = batch.items.put.iter().map(Into::into).collect();
             // A hash does not compress, and no device writes to the catalog.
             // Costs stay off devices, whatever their role.
-            line.items.iter_mut().for_each(|item| (item.version, item.cost) = (None, None));
+            for item in &mut line.items {
+                item.hide_cost();
+                item.version = None;
+            }
             (line.requests_changed, line.store_changed) = (batch.requests_changed, batch.store_changed);
             let orders =
                 batch.orders.put.into_iter().map(|order| orders::body_for(&principal, order, now)).collect();

@@ -3,10 +3,14 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use holdfast_engines::clock;
+use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::tables::table;
 use holdfast_files::money;
 use holdfast_sdk::CatalogQuery;
-use holdfast_sdk::api::CatalogEntry;
+use holdfast_sdk::api::time::Timestamp;
+use holdfast_sdk::api::{CatalogEntry, CatalogItem, ItemCost};
 use holdfast_sdk::model::{Currency, Metadata, Reference};
 
 /// The details that `holdfast catalog put` can change.
@@ -36,8 +40,12 @@ pub struct DetailArgs {
     /// Currency of the cost, such as EUR
     #[arg(long, requires = "cost")]
     currency: Option<Currency>,
-    /// Remove the cost
-    #[arg(long, conflicts_with = "cost")]
+    /// The cost applies from this date or RFC 3339 time, and replaces any later ones. A date begins in this machine's time zone
+    /// [default: now]
+    #[arg(long, value_name = "DATE|TIME", value_parser = clock::past_day_or_time, requires = "cost")]
+    cost_from: Option<Timestamp>,
+    /// Remove the cost from now on
+    #[arg(long, conflicts_with_all = ["cost", "cost_from"])]
     no_cost: bool,
 }
 
@@ -97,8 +105,23 @@ impl DetailArgs {
         entry.supplier = change(self.no_supplier, self.supplier);
         entry.attributes = change(self.no_attributes, Some(attributes).filter(|pairs| !pairs.is_empty()));
         entry.cost = change(self.no_cost, cost.map(Into::into));
+        entry.cost_from = self.cost_from;
         Ok(())
     }
+}
+
+pub fn cost_text(cost: &ItemCost) -> String {
+    money::format(cost.amount_minor.cast_signed(), cost.currency)
+}
+
+/// Prints an entry's costs in table format, if it has had several.
+pub fn print_cost_history(out: &Output, entry: &CatalogItem) -> CliResult {
+    let mut history = table(&["cost", "from"]);
+    for (position, dated) in entry.cost_history.iter().enumerate() {
+        let cost = dated.cost.as_ref().map_or_else(|| "none".to_owned(), cost_text);
+        history.add_row([cost.as_str(), if position == 0 { "the start" } else { &dated.from }]);
+    }
+    if entry.cost_history.is_empty() { Ok(()) } else { out.line(&format!("\n{history}")) }
 }
 
 impl DetailFilter {

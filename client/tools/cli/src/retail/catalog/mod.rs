@@ -12,7 +12,6 @@ use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{numbers, one_row, or_blank, sparse_table};
-use holdfast_files::money;
 use holdfast_sdk::api::{
     CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, Category, Component, ItemCode,
 };
@@ -21,7 +20,7 @@ use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
 use serde_json::json;
 
-use self::details::{DetailArgs, DetailFilter};
+use self::details::{DetailArgs, DetailFilter, cost_text, print_cost_history};
 use self::launch::LaunchCommand;
 use self::merge::MergeArgs;
 use self::recall::{OrderArgs, StopArgs};
@@ -242,7 +241,8 @@ impl CatalogCommand {
                     .print(&json!({"itemId": item}), |_| one_row(&["deleted"], vec![item.to_string()]));
             }
         };
-        out.print(&entry, |entry| table(slice::from_ref(entry)))
+        out.print(&entry, |entry| table(slice::from_ref(entry)))?;
+        print_cost_history(out, &entry)
     }
 }
 
@@ -343,9 +343,7 @@ fn table(entries: &[CatalogItem]) -> Table {
             or_blank(entry.category.as_ref()),
             or_blank(entry.supplier.as_ref()),
             Vec::from_iter(attributes.map(|(key, value)| format!("{key}={value}"))).join("; "),
-            or_blank(
-                entry.cost.as_ref().map(|cost| money::format(cost.amount_minor.cast_signed(), cost.currency)),
-            ),
+            or_blank(entry.cost.as_ref().map(cost_text)),
             or_blank(entry.stop_sale.as_ref().map(|stop| format!("{} (since {})", stop.reason, stop.since))),
             or_blank(entry.launch.as_ref().map(launch::summary)),
         ]

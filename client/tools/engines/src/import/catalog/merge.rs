@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 
 use holdfast_files::columns::{CatalogLine, Emptied, Field, StatedDetails};
 use holdfast_files::message::{Message, codes, quoted};
-use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale};
+use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale, UtcMillis};
 
 use super::current::CurrentCatalog;
 use super::report::CatalogReport;
@@ -19,6 +19,8 @@ pub struct Change {
     pub line: u64,
     pub before: Option<CatalogItem>,
     pub after: CatalogItem,
+    /// The time from which the cost applies, if the file states the cost and the import dates it.
+    pub cost_from: Option<UtcMillis>,
 }
 
 impl Change {
@@ -114,6 +116,14 @@ pub fn plan(
                 kits.add(&after);
             }
         }
+        let cost = stated.details.as_ref().and_then(|details| details.cost);
+        let cost_from = cost.and(file.cost_from);
+        if let Some(from) = cost_from {
+            after.tagged.set_cost_from(from, cost);
+            if !after.tagged.has_cost_history() {
+                after.tagged.cost_since = UtcMillis::default();
+            }
+        }
         if let Some(details) = &stated.details {
             merge_details(&mut after, details, &mut faults);
         }
@@ -136,10 +146,11 @@ pub fn plan(
         for fault in faults {
             report.problem(line, &stated.item, fault);
         }
-        if before.as_ref() == Some(&after) && !is_correction {
+        // An entry does not state the time of its only cost, so only the cluster can tell whether that moves.
+        if before.as_ref() == Some(&after) && !is_correction && cost_from.is_none() {
             report.record_unchanged();
         } else if before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item) {
-            changes.push(Change { line, before, after });
+            changes.push(Change { line, before, after, cost_from });
         }
     }
     (changes, kits.kits)

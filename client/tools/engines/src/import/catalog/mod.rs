@@ -12,7 +12,7 @@ use std::collections::HashSet;
 
 use holdfast_files::message::codes;
 use holdfast_sdk::api::{NewStopSale, Problem};
-use holdfast_sdk::model::{CatalogItem, ItemId, RunId, SHOP_FLOOR_VERSION, VERSION_8};
+use holdfast_sdk::model::{CatalogItem, ItemId, RunId, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8};
 use holdfast_sdk::{Client, Error};
 
 pub use self::conversion::Conversion;
@@ -25,7 +25,7 @@ use crate::cluster::model_version;
 use crate::output::Output;
 use crate::output::failure::refusal_message;
 use crate::runs::BATCH;
-use crate::runs::changes::{put, recorded};
+use crate::runs::changes::{put, recorded, with_details};
 
 /// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
 /// which cannot be undone.
@@ -52,8 +52,13 @@ pub async fn apply(
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
     // An entry that somebody changes during the import is reported, and not overwritten.
     let is_conditional = !changes.is_empty() && model_version::is_reached(client, VERSION_8).await?;
-    let put = |before: Option<&CatalogItem>, after: &CatalogItem| {
-        recorded(put(before, after, is_correction, is_conditional), run)
+    let put = |before: Option<&CatalogItem>, after: &CatalogItem, cost_from: Option<UtcMillis>| {
+        let mut command = put(before, after, is_correction, is_conditional);
+        if cost_from.is_some() {
+            command =
+                with_details(command, |it| (it.cost, it.cost_from) = (Some(after.tagged.cost), cost_from));
+        }
+        recorded(command, run)
     };
     let bar = out.progress(changes.len() as u64, "catalog");
     if !report.is_dry_run() {
@@ -62,7 +67,7 @@ pub async fn apply(
             // If one of these is refused, so is the complete entry, which reports it.
             client
                 .batch_repeatable(&Vec::from_iter(
-                    entries.iter().map(|(change, entry)| put(change.before.as_ref(), entry)),
+                    entries.iter().map(|(change, entry)| put(change.before.as_ref(), entry, None)),
                 ))
                 .await?;
         }
@@ -70,12 +75,11 @@ pub async fn apply(
     for changes in changes.chunks(BATCH) {
         let mut replies = Vec::new();
         if !report.is_dry_run() {
-            replies =
-                client
-                    .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| {
-                        put(change.reduced().as_ref().or(change.before.as_ref()), &change.after)
-                    })))
-                    .await?;
+            replies = client
+                .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| {
+                    put(change.reduced().as_ref().or(change.before.as_ref()), &change.after, change.cost_from)
+                })))
+                .await?;
         }
         for (index, change) in changes.iter().enumerate() {
             let refusal = replies.get(index).and_then(|reply| reply.result.as_ref().err());

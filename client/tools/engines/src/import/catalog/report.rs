@@ -4,6 +4,7 @@ use holdfast_files::cell_text::printable;
 use holdfast_files::message::{Cause, Message};
 use holdfast_files::money;
 use holdfast_sdk::api::CatalogItem;
+use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::model::{ItemId, Metadata, Quantity};
 use serde::Serialize;
 
@@ -15,11 +16,14 @@ use crate::output::{Output, quantity};
 
 /// An entry that changed, as the report lists it.
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 struct ListedEntry {
     line: u64,
     /// `None` if the import creates the entry.
     before: Option<CatalogItem>,
     after: CatalogItem,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cost_from: Option<String>,
 }
 
 /// The results for the catalog, in the shape of `-o json`.
@@ -60,17 +64,24 @@ impl CatalogReport {
         self.dry_run
     }
 
-    pub(super) fn record(&mut self, change @ Change { line, before, after }: &Change) {
+    pub(super) fn record(&mut self, change @ Change { line, before, after, cost_from }: &Change) {
         self.stopped += u64::from(change.new_stop_reason().is_some());
         if before.as_ref() == Some(after) {
             return self.record_unchanged();
         }
         *if before.is_some() { &mut self.changed } else { &mut self.created } += 1;
         if (before.is_some() || self.dry_run) && self.changes.len() < self.max_listed {
+            // The cluster dates a new cost, so the history after the import is not known here.
+            let listed = |entry| {
+                let mut listed = CatalogItem::from(entry);
+                listed.cost_history.clear();
+                listed
+            };
             self.changes.push(ListedEntry {
                 line: *line,
-                before: before.as_ref().map(CatalogItem::from),
-                after: after.into(),
+                before: before.as_ref().map(listed),
+                after: listed(after),
+                cost_from: cost_from.map(rfc3339),
             });
         }
     }
@@ -111,9 +122,18 @@ impl CatalogReport {
         }
         if !self.changes.is_empty() {
             let mut list = table(&["item", "line", "before", "after"]);
-            for ListedEntry { line, before, after } in &self.changes {
+            for ListedEntry { line, before, after, cost_from } in &self.changes {
                 let before = before.as_ref().map_or_else(|| "no entry".to_owned(), describe);
-                list.add_row(vec![after.item_id.to_string(), line.to_string(), before, describe(after)]);
+                let dated = cost_from
+                    .as_ref()
+                    .map(|from| format!("; the cost applies from {from}"))
+                    .unwrap_or_default();
+                list.add_row(vec![
+                    after.item_id.to_string(),
+                    line.to_string(),
+                    before,
+                    describe(after) + &dated,
+                ]);
             }
             out.line(&list.to_string())?;
         }

@@ -5,7 +5,7 @@ use std::collections::hash_map::Entry;
 
 use holdfast_files::columns::{CatalogLine, Field, StatedDetails};
 use holdfast_files::message::{Cause, Message, codes, quoted};
-use holdfast_sdk::model::{ItemId, ItemName, MAX_ITEM_PARTS, Reason};
+use holdfast_sdk::model::{ItemId, ItemName, MAX_ITEM_PARTS, Reason, UtcMillis};
 use serde::Serialize;
 
 /// A value that was left out.
@@ -24,6 +24,8 @@ pub struct CatalogTable {
     /// Each item's first line number, and all of its lines merged, in file order.
     pub entries: Vec<(u64, CatalogLine)>,
     pub problems: Vec<CatalogProblem>,
+    /// The time from which the stated costs apply, if not from now.
+    pub cost_from: Option<UtcMillis>,
     positions: HashMap<ItemId, usize>,
 }
 

@@ -37,6 +37,9 @@ impl Inventory {
         if change.after == change.before {
             return;
         }
+        if let (Some((_, before)), Some((_, after))) = (&mut change.before.entry, &mut change.after.entry) {
+            before.drop_shared_costs(after);
+        }
         let number = self.run_change_count(run) + 1;
         let encoded = LetterBody::new(codec::encode(&change));
         self.recent_mut().run_changes().set((run, number), encoded);

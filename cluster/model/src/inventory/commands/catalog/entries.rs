@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::catalog::EntryContent;
 use crate::inventory::tables::slots::RowSlot;
 use crate::{
     CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-    MAX_SCALE_LABELS, Outcome, Policy, Quantity, Refusal, ScaleLabel, TaggedOptions, Unit,
+    MAX_SCALE_LABELS, Outcome, Policy, Quantity, Refusal, ScaleLabel, TaggedItem, TaggedOptions, Unit,
 };
 
 /// The most earlier meanings that one code or kit keeps. It allows several changes on each day of the default event window.
@@ -30,7 +31,7 @@ impl Inventory {
         if !options.keep_quantities {
             self.check_unit_change(&entry.item, entry.tagged.unit.as_ref())?;
         }
-        self.set_catalog_entry(&entry.item, Some(&entry), options.correction);
+        self.set_catalog_entry(&entry, options.correction);
         Ok(Success::applied(Outcome::CatalogItem(Box::new(entry))))
     }
 
@@ -40,20 +41,39 @@ impl Inventory {
         expected: Option<u64>,
     ) -> Result<(), Refusal> {
         let Some(expected) = expected else { return Ok(()) };
-        let current_version = self.catalog.get(item).map_or(0, |entry| entry.version());
-        if current_version == expected { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
+        let entry = self.catalog.get(item);
+        let current_version = entry.as_ref().map_or(0, CatalogItem::version);
+        let is_current =
+            current_version == expected || entry.is_some_and(|it| it.released_version() == expected);
+        if is_current { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
     }
 
     /// The entry that takes a stop-sale or a launch of `named`. A mistyped id would leave the goods on sale, and look like a success.
     pub(super) fn entry_to_mark(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
         let item = self.final_id(named);
-        let entry =
-            self.catalog.get(item).or_else(|| self.has_rows(item).then(|| CatalogItem::new(item.clone())));
-        let entry = entry.ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
+        let entry = self.entry_or_blank(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
         if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {
             return Err(CatalogRefusal::Full);
         }
         Ok(entry)
+    }
+
+    /// An item's entry, or a blank one if it has only rows.
+    pub(in crate::inventory::commands) fn entry_or_blank(&self, item: &ItemId) -> Option<CatalogItem> {
+        self.catalog.get(item).or_else(|| {
+            let mut blank = CatalogItem::new(item.clone());
+            self.revive_costs(item, &mut blank.tagged);
+            self.has_rows(item).then_some(blank)
+        })
+    }
+
+    /// Gives a new entry the costs of its deleted predecessor, unless those are for quantities with other decimals.
+    fn revive_costs(&self, item: &ItemId, tagged: &mut TaggedItem) {
+        let decimals = |tags: &TaggedItem| tags.unit.as_ref().map_or(0, Unit::decimals);
+        let kept = self.catalog.kept_tags(item);
+        if kept.has_cost_history() && !self.catalog.contains(item) && decimals(kept) == decimals(tagged) {
+            tagged.copy_costs(kept);
+        }
     }
 
     /// A put keeps the tagged fields that it does not mention, because a released client cannot send them back.
@@ -65,8 +85,10 @@ impl Inventory {
         let mut tagged = self.catalog.tags(&stated.item).clone();
         tagged.untracked = options.tracked.map_or(tagged.untracked, |tracked| !tracked);
         tagged.unit = options.unit.clone().unwrap_or(tagged.unit);
+        self.revive_costs(&stated.item, &mut tagged);
         if let Some(details) = options.item_details.as_deref() {
-            tagged = tagged.with_details(details.clone());
+            tagged =
+                tagged.with_details(details.clone(), self.rules().dated_costs.then(|| self.clock.utc().0));
         }
         CatalogItem { tagged, ..stated.clone() }
     }
@@ -94,25 +116,35 @@ impl Inventory {
         self.check_entry_version(item, options.if_version)?;
         self.check_unit_change(item, None)?;
         // Tidying up the catalog must not put recalled goods back on sale, or end a launch.
-        let mut blank = CatalogItem::new(item.clone());
-        blank.tagged.stop_sale.clone_from(&self.catalog.tags(item).stop_sale);
-        blank.tagged.launch.clone_from(&self.catalog.tags(item).launch);
-        self.set_catalog_entry(
-            item,
-            Some(&blank).filter(|it| it.tagged.if_any().is_some()),
-            options.correction,
-        );
+        let (mut blank, old) = (CatalogItem::new(item.clone()), self.catalog.tags(item));
+        blank.tagged.stop_sale.clone_from(&old.stop_sale);
+        blank.tagged.launch.clone_from(&old.launch);
+        let is_deleted = blank.tagged.if_any().is_none();
+        // Nor must it change the value of past months.
+        if self.rules().dated_costs {
+            blank.tagged.copy_costs(old);
+            blank.tagged.change_cost(self.clock.utc().0, None);
+            blank.tagged.unit = old.unit.clone().filter(|_| blank.tagged.has_cost_history());
+        }
+        if is_deleted {
+            self.store_entry(item, Err(&blank.tagged), options.correction);
+        } else {
+            self.set_catalog_entry(&blank, options.correction);
+        }
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 
     pub(in crate::inventory::commands) fn set_catalog_entry(
         &mut self,
-        id: &ItemId,
-        item: Option<&CatalogItem>,
+        entry: &CatalogItem,
         is_correction: bool,
     ) {
+        self.store_entry(&entry.item, Ok(entry), is_correction);
+    }
+
+    fn store_entry(&mut self, id: &ItemId, item: EntryContent<'_>, is_correction: bool) {
         if self.rules().dated_catalog {
-            self.supersede(id, item, is_correction);
+            self.supersede(id, item.ok(), is_correction);
         }
         let before = self.catalog.digest();
         self.catalog.set(id, item);

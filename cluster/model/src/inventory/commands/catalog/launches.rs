@@ -25,14 +25,14 @@ impl Inventory {
         };
         let launch = entry.tagged.launch.get_or_insert_with(|| Box::new(new));
         (launch.starts_at, launch.limit_per_owner) = (starts_at, limit_per_owner);
-        self.set_catalog_entry(&entry.item, Some(&entry), false);
+        self.set_catalog_entry(&entry, false);
         Ok(Success::applied(OutcomeRef::Ticked))
     }
 
     pub(in crate::inventory::commands) fn end_launch(&mut self, item: &ItemId) -> Decision {
         let mut entry = self.entry_to_mark(item)?;
         if let Some(launch) = entry.tagged.launch.take() {
-            self.set_catalog_entry(&entry.item, Some(&entry), false);
+            self.set_catalog_entry(&entry, false);
             self.end_counters(launch.id);
         }
         Ok(Success::applied(OutcomeRef::Ticked))

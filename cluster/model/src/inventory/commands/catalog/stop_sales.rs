@@ -37,7 +37,7 @@ impl Inventory {
             })
         });
         if entry.tagged.stop_sale != old {
-            self.set_catalog_entry(&item, Some(&entry), false);
+            self.set_catalog_entry(&entry, false);
             self.copy_stop_sale_to_rows(step, by, &item);
         }
         Ok(Success::applied(OutcomeRef::Ticked))

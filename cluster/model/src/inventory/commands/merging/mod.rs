@@ -54,7 +54,7 @@ impl Inventory {
             self.end_counters(launch.id);
         }
         for entry in [alias, target] {
-            self.set_catalog_entry(&entry.item, Some(&entry), false);
+            self.set_catalog_entry(&entry, false);
         }
         if self.catalog.has_stop_sales() {
             self.copy_stop_sale_to_rows(step, by, &merge.into);
@@ -87,12 +87,9 @@ impl Inventory {
         if self.catalog.slot_count() + new_entries as u64 > MAX_CATALOG_ITEMS {
             return Err(CatalogRefusal::Full.into());
         }
-        let entry = |id: &ItemId| {
-            self.catalog.get(id).or_else(|| self.has_rows(id).then(|| CatalogItem::new(id.clone())))
-        };
-        let mut alias = entry(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
+        let mut alias = self.entry_or_blank(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
         alias.tagged.merged_into = None;
-        let mut target = entry(target).unwrap_or_else(|| CatalogItem {
+        let mut target = self.entry_or_blank(target).unwrap_or_else(|| CatalogItem {
             tagged: alias.tagged.clone(),
             ..CatalogItem::new(target.clone())
         });
@@ -127,7 +124,7 @@ impl Inventory {
             let qty: u64 = replaced.map(|(_, qty)| qty.get()).sum();
             kit.components
                 .push((into.clone(), Quantity::new(qty.min(MAX_TOTAL)).expect("the kit has the item")));
-            self.set_catalog_entry(&kit.item, Some(&kit), false);
+            self.set_catalog_entry(&kit, false);
         }
     }
 }

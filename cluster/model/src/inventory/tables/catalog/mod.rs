@@ -23,6 +23,9 @@ pub type Components = Arc<[(ItemId, Quantity)]>;
 /// Catalog entries in pages of 4 KiB.
 pub type CatalogPages = Paged<CatalogEntry, 102>;
 
+/// An entry, or the fields that stay after its deletion: its past costs and their unit.
+pub type EntryContent<'a> = Result<&'a CatalogItem, &'a TaggedItem>;
+
 /// A stored catalog entry.
 #[derive(Clone)]
 pub struct CatalogEntry {
@@ -39,9 +42,13 @@ impl CatalogEntry {
         self.components.is_some() || self.tags().untracked || self.tags().merged_into.is_some()
     }
 
-    /// The entry of `id`, which is deleted if there is no `item`.
-    pub fn new(id: &ItemId, item: Option<&CatalogItem>) -> Self {
-        item.map_or_else(|| Self { text: id.as_str().into(), components: None, tagged: None }, Self::of)
+    pub fn new(id: &ItemId, item: EntryContent<'_>) -> Self {
+        let deleted = |kept: &TaggedItem| Self {
+            text: id.as_str().into(),
+            components: None,
+            tagged: kept.if_any().cloned().map(Arc::new),
+        };
+        item.map_or_else(deleted, Self::of)
     }
 
     fn of(item: &CatalogItem) -> Self {
@@ -64,7 +71,14 @@ impl CatalogEntry {
         self.text.split('\n').nth(1)
     }
 
+    /// The tagged fields, which have their defaults if the entry is deleted.
     pub fn tags(&self) -> &TaggedItem {
+        let is_live = |tags: &&TaggedItem| !tags.has_cost_history() || self.name().is_some();
+        self.tagged.as_deref().filter(is_live).unwrap_or(&TaggedItem::NONE)
+    }
+
+    /// The tagged fields, or those that have stayed after the entry's deletion.
+    pub fn kept_tags(&self) -> &TaggedItem {
         self.tagged.as_deref().unwrap_or(&TaggedItem::NONE)
     }
 
@@ -164,6 +178,12 @@ impl Catalog {
         slot.map_or(&TaggedItem::NONE, |ix| self.entries.get(ix).tags())
     }
 
+    /// Like [`Self::tags`], with the past costs of a deleted entry.
+    pub fn kept_tags(&self, item: &ItemId) -> &TaggedItem {
+        let slot = if self.tagged > 0 { self.slot(item) } else { None };
+        slot.map_or(&TaggedItem::NONE, |ix| self.entries.get(ix).kept_tags())
+    }
+
     #[inline]
     pub fn has_aliases(&self) -> bool {
         !self.aliases.is_empty()
@@ -240,7 +260,7 @@ impl Catalog {
     }
 
     /// Stores the entry of `id`, or deletes it. The caller has checked that no other item has its codes.
-    pub fn set(&mut self, id: &ItemId, item: Option<&CatalogItem>) {
+    pub fn set(&mut self, id: &ItemId, item: EntryContent<'_>) {
         let entry = CatalogEntry::new(id, item);
         let ix = if let Some(ix) = self.slot(id) {
             self.remove_from_indexes(ix);

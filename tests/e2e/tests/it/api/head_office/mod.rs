@@ -1,6 +1,7 @@
 //! Head office's routes: stores' records, recalls, transfer requests, and reports at cost. The model's scripts cover the rules in detail.
 
 mod cancellations;
+mod costs;
 mod count_list;
 mod recalls;
 mod reports;

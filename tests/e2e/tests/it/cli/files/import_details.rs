@@ -5,6 +5,32 @@ use serde_json::json;
 use crate::cli::files::import_export::{Fixture, totals};
 
 #[tokio::test]
+async fn an_undo_takes_back_a_files_dated_costs_although_a_later_one_was_set() {
+    let shop = Fixture::start().await;
+    let put = "catalog put OIL --currency EUR --cost";
+    shop.run(&format!("{put} 6.35 --cost-from 2020-01-01"), 0).await;
+    shop.run(&format!("{put} 7.90 --cost-from 2020-03-01T00:00:00Z"), 0).await;
+    let mut history = shop.json("catalog get OIL", 0).await["costHistory"].take();
+    assert!(shop.run(&format!("{put} 8 --cost-from 2999-01-01"), 2).await.1.contains("in the future"));
+
+    shop.write("costs.csv", "SKU,Cost,Currency\nOIL,70,EUR\nNEW,1,EUR\n");
+    let import = "import costs.csv --cost-from 2020-02-01T00:00:00Z";
+    let run = shop.json(import, 0).await["runId"].take();
+    let (shown, _) = shop.run("catalog get OIL", 0).await;
+    assert!(shown.contains("6.35") && shown.contains("2020-02-01") && !shown.contains("7.90"), "{shown}");
+    assert_eq!(shop.json(import, 0).await["catalog"]["unchanged"], 2);
+    shop.run("export catalog --to catalog.csv", 0).await;
+    assert_eq!(shop.json("import catalog.csv", 0).await["catalog"]["unchanged"], 2);
+
+    let later = shop.json(&format!("{put} 8.10"), 0).await["costHistory"][2].take();
+    shop.run(&format!("undo {}", run.as_str().unwrap()), 0).await;
+    history.as_array_mut().unwrap().push(later);
+    assert_eq!(shop.json("catalog get OIL", 0).await["costHistory"], history);
+    shop.run("catalog get NEW", 1).await;
+    assert_eq!(shop.json("catalog put NEW", 0).await.get("costHistory"), None);
+}
+
+#[tokio::test]
 async fn details_and_stores_survive_an_export_and_an_import_and_an_older_file_keeps_them() {
     let (source, target) = tokio::join!(Fixture::start(), Fixture::start());
     source.write(
