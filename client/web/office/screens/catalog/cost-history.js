@@ -76,7 +76,7 @@ export async function costHistoryCard(entry) {
       { title: text.costFrom(), show: (it) => (it === costs[0] ? text.fromTheStart() : dateTime(it.from)) },
       { title: costLabel(entry.unit), show: ({ cost }) => money(cost ?? {}) ?? "—", isNumber: true },
       mayCorrect && {
-        title: "",
+        title: common.actions(),
         show: (it) => it.cost && dialogAction("correct-cost", text.correctCost(), () => openCorrection(entry, costs, it)),
       },
     ],
