@@ -51,7 +51,7 @@ const table = new PagedTable("Devices", [
 
 /** With a key, the caller must be known by now. */
 export function startDevices() {
-  /** @param {unknown[]} content */
+  /** @param {HTMLElement[]} content */
   const mount = (...content) => {
     const head = h("div", { class: "head" }, h("h2", { id: "devices-title" }, "Devices"));
     byId("main")?.append(h("section", { class: "panel", id: "devices", "aria-labelledby": "devices-title" }, head, content));

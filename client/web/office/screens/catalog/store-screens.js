@@ -7,6 +7,7 @@ import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at, request } from "../../data/client.js";
+import { lowStockFilter, lowStockTitle } from "../../data/low-stock.js";
 import { isStopped } from "../../data/off-sale.js";
 import { listOf } from "../../data/sources.js";
 import { rememberStores, storeList, storeName } from "../../data/stores.js";
@@ -115,11 +116,11 @@ export async function storeScreen({ ids: [store], query }) {
   /** @type {[string, string][]} */
   const views = [
     ["", text.allStock()],
-    ["lowStock", text.low()],
+    ["lowStock", lowStockTitle()],
     ["oversold", text.oversold()],
   ];
   const [filter, title] = views.find(([name]) => name === view) ?? views[0];
-  const source = listOf(path, "rows", filter ? { [filter]: true } : {});
+  const source = listOf(path, "rows", filter === "lowStock" ? lowStockFilter() : { oversold: filter === "oversold" });
   /** @type {[StoreStatus, HTMLElement, { rows: Row[] }]} */
   const [status, list, any] = await Promise.all([
     request(at`/stores/${store}`),
@@ -146,6 +147,7 @@ export async function storeScreen({ ids: [store], query }) {
     ...[
       ["/orders", common.orders()],
       ["/transfers", common.transfers()],
+      ["/supplier-orders", common.supplierOrders()],
       ["/stocktakes/count-list", counts.countList()],
       ["/movements", common.movements()],
       ["/reports", common.reports()],

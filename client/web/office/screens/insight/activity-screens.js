@@ -5,6 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { url } from "../../../shared/navigation.js";
 import { go } from "../../app/router.js";
 import { find } from "../../data/client.js";
+import { numberFilter } from "../../data/numbered-documents.js";
 import { listOf } from "../../data/sources.js";
 import { folded } from "../../data/stores.js";
 import { may, requiredStore, seesChain } from "../../data/viewer.js";
@@ -33,7 +34,7 @@ const ledgerStoreFilter = (query) => storeFilter(requiredStore(query), { isRequi
 
 /** @type {import("../../app/router.js").Screen} */
 export async function movementsScreen({ query }) {
-  const source = ledger(query, { reference: query.get("reference") });
+  const source = ledger(query, numberFilter(query.get("reference")));
   const filters = [await ledgerStoreFilter(query), textFilter("reference", common.reference(), query)];
   return page(common.movements(), {}, await listCard({ ...movementList(), name: "movements", title: text.newestFirst(), source, filters }));
 }

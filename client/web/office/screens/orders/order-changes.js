@@ -5,6 +5,7 @@ import { REASONS, WEIGHED, reasonText } from "../../../shared/store-reasons.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { storeName } from "../../data/stores.js";
+import { seesChain } from "../../data/viewer.js";
 import { text as changes } from "../../messages/messages-office-order-history.js";
 import { orderEvents, text } from "../../messages/messages-office-orders.js";
 import { storesOf } from "./order-status.js";
@@ -26,8 +27,8 @@ const movementsOf = async ({ storeId, itemId }, range) =>
 /** @param {Units[]} lines */
 const goodsOf = (lines) => lines.map(({ itemId, qty }) => `${amount(qty, itemId)} × ${nameOf(itemId)}`).join(", ");
 
-/** @type {(edit: Edit, movement: Movement) => string} `movement` is the edit's last on the first row that it changed. */
-function editLabel({ added, removed, weighed = [] }, movement) {
+/** @type {(edit: Edit, movement: Movement, reason?: string | null) => string} `movement` is the edit's last on its first row. */
+function editLabel({ added, removed, weighed = [] }, movement, reason) {
   const lines = [...added, ...removed];
   // Before model version 10 an edit lists no weights, and the store view called one a substitute for the same item.
   const isOlderWeight =
@@ -41,8 +42,7 @@ function editLabel({ added, removed, weighed = [] }, movement) {
   else if (gained.length === 0) parts.push(changes.removed({ goods: goodsOf(lost) }));
   else if (lost.length === 0) parts.push(changes.added({ goods: goodsOf(gained) }));
   else parts.push(changes.inPlaceOf({ goods: goodsOf(gained), replaced: goodsOf(lost) }));
-  const reason = movement.kind !== "RELEASED" && reasonText(movement.reason ?? "");
-  return [orderEvents.ORDER_EDITED(), ...parts, reason].filter(Boolean).join(" · ");
+  return [orderEvents.ORDER_EDITED(), ...parts, reasonText(reason ?? "")].filter(Boolean).join(" · ");
 }
 
 /** @type {(order: Order) => Promise<(Change & { seq: number })[]>} */
@@ -54,7 +54,12 @@ async function editsOf({ orderId, edits = [] }) {
       movementsOf(lines[0], { before: edit.seq, limit: 1 }),
       loadItems(lines.map(({ itemId }) => itemId)),
     ]);
-    return movement?.orderId === orderId ? [{ label: editLabel(edit, movement), movement, seq: edit.seq }] : [];
+    if (movement?.orderId !== orderId) return [];
+    // The release of a whole line does not have the edit's reason. Its order event does.
+    const event =
+      movement.kind === "RELEASED" && seesChain() && (await find("/movements", { before: edit.seq + 1, limit: 1 }).catch(() => null));
+    const reason = movement.kind === "RELEASED" ? event?.movements?.[0]?.reason : movement.reason;
+    return [{ label: editLabel(edit, movement, reason), movement, seq: edit.seq }];
   });
   return (await Promise.all(found)).flat();
 }

@@ -6,6 +6,7 @@ import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { DISMISSED, reasonText } from "../../../shared/store-reasons.js";
 import { find } from "../../data/client.js";
+import { storeName } from "../../data/stores.js";
 import { hasVersion10, seesChain } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { orderEvents, text } from "../../messages/messages-office-orders.js";
@@ -75,7 +76,7 @@ export async function historyCard(order) {
     ...changes.map(({ label, movement }) => ({ at: movement.at, label, by: authorLinks(movement) })),
     { at: order.committedAt, label: orderEvents.ORDER_COMMITTED() },
     { at: order.paidAt, label: orderEvents.ORDER_PAID() },
-    ...(order.ready ?? []).map(({ storeId, readyAt }) => ({ at: readyAt, label: text.readyIn({ store: storeId }) })),
+    ...(order.ready ?? []).map(({ storeId, readyAt }) => ({ at: readyAt, label: text.readyIn({ store: storeName(storeId) }) })),
     ...records.map((record) => ({
       at: record.at,
       label: [labelOf(record), money(record), reasonText(record.reason ?? "")].filter(Boolean).join(" · "),
