@@ -28,6 +28,11 @@ def test_reading_an_absent_list_does_not_add_it(kind: object) -> None:
     assert (record, list(record), json.dumps(record)) == ({"seq": 1}, ["seq"], '{"seq": 1}')
 
 
+def test_an_absent_list_of_a_nested_record_reads_as_empty() -> None:
+    [edit] = with_empty_lists(types.Order, {"edits": [{"editId": "e"}]})["edits"]
+    assert (edit["weighed"], edit) == ([], {"editId": "e"})
+
+
 def test_other_keys_behave_as_in_a_dict() -> None:
     record = order()
     assert "returns" in record

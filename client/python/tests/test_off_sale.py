@@ -62,3 +62,5 @@ def test_an_item_keeps_its_cost_and_is_reported_at_it(connect: Any, store: str) 
     assert (line["toSupplier"], line["lost"], line["closing"]) == (2, 0, 8)
     [value] = client.stock_value(store_id=store)
     assert value["value"] == [{"amountMinor": 2000, "currency": "EUR"}]
+    [period] = client.period_report(store_id=store)
+    assert [(it["toSupplier"], it["closing"]) for it in period["values"]] == [(500, 2000)]

@@ -83,4 +83,6 @@ test("an item keeps its cost, is requested and shipped in part, and is reported 
   assert.deepEqual([line?.transferredOut, line?.toSupplier, line?.lost, line?.closing], [4, 2, 0, 4]);
   const [store] = await client.stockValue({ storeId: from }).toArray();
   assert.deepEqual([store?.value, store?.itemsWithoutCost], [[{ amountMinor: 1000, currency: "EUR" }], 1]);
+  const [period] = await client.periodReport({ storeId: from }).toArray();
+  assert.equal(period?.values[0]?.closing, 1000);
 });

@@ -37,6 +37,8 @@ pub struct CatalogQuery {
     pub contains: Option<String>,
     /// Also selects the items that have rows in the caller's stores but no entry.
     pub uncataloged: bool,
+    /// Whether each entry has its units on hand. Releases before 0.6 refuse it.
+    pub with_on_hand: bool,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -67,6 +69,7 @@ impl CatalogQuery {
             .with("q", self.words.as_ref())
             .with("contains", self.contains.as_ref())
             .with("uncataloged", self.uncataloged.then_some(true))
+            .with("withOnHand", self.with_on_hand.then_some(true))
             .with("kits", self.kits.then_some(true))
             .with("storeId", self.store_id.as_ref())
             .with("limit", limit)

@@ -97,6 +97,8 @@ pub struct TransferQuery {
     pub from_store_id: Option<StoreId>,
     /// The destination.
     pub to_store_id: Option<StoreId>,
+    /// `SUPPLIER` for deliveries, or `STORE` for transfers between stores. Releases before 0.6 refuse it.
+    pub source: Option<String>,
     /// The item that is sent.
     pub item_id: Option<ItemId>,
     /// `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for the open requests, which no other list has.
@@ -130,6 +132,8 @@ pub struct RowQuery {
     pub prefix: Option<String>,
     /// Selects only rows whose sellable quantity is at or below their low-stock level.
     pub low_stock: bool,
+    /// Like `low_stock`, with a level of 0 for a row that has none. Releases before 0.6 refuse it.
+    pub low_or_sold_out: bool,
     /// Selects only oversold rows.
     pub oversold: bool,
     /// Words that must all occur somewhere in the item's id, name and barcodes, whatever their case and accents.
@@ -208,6 +212,7 @@ impl TransferQuery {
             .with("storeId", self.store_id.as_ref())
             .with("fromStoreId", self.from_store_id.as_ref())
             .with("toStoreId", self.to_store_id.as_ref())
+            .with("source", self.source.as_ref())
             .with("expectedBefore", self.expected_before.as_ref())
             .with("withReference", self.with_reference.then_some(true))
             .with("contains", self.contains.as_ref())
@@ -305,6 +310,7 @@ impl Client {
             .with("prefix", query.prefix.as_ref())
             .with("contains", query.contains.as_ref())
             .with("lowStock", query.low_stock.then_some(true))
+            .with("lowOrSoldOut", query.low_or_sold_out.then_some(true))
             .with("oversold", query.oversold.then_some(true))
             .with("after", query.after)
             .with("limit", query.limit);

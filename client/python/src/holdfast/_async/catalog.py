@@ -34,6 +34,7 @@ class AsyncCatalog(AsyncMethods):
         stopped: bool = False,
         contains: str | None = None,
         uncataloged: bool = False,
+        with_on_hand: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncPages[types.CatalogItem]:
@@ -50,6 +51,7 @@ class AsyncCatalog(AsyncMethods):
             stopped: Only items under a stop-sale.
             contains: Only items with each of these words somewhere in their id, name or barcodes.
             uncataloged: Also the items that have rows in the caller's stores but no entry.
+            with_on_hand: Adds `onHand` to each entry, summed over the caller's stores or for `store_id`.
             cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
@@ -63,5 +65,6 @@ class AsyncCatalog(AsyncMethods):
             "stopped": stopped or None,
             "contains": contains or None,
             "uncataloged": uncataloged or None,
+            "withOnHand": with_on_hand or None,
         }
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)

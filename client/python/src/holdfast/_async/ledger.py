@@ -19,16 +19,21 @@ class AsyncLedger(AsyncMethods):
         store_id: Id | None = None,
         item_id: Id | None = None,
         reference: Id | None = None,
+        document_number: Id | None = None,
         run_id: Id | None = None,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncPages[types.Record]:
-        """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
+        """Iterates over the ledger records after the sequence number `after`, and stops at the last.
+
+        `document_number` is a reference in any case, with any separators and leading zeros.
+        """
         query = {
             "after": after,
             "storeId": store_id,
             "itemId": item_id,
             "reference": reference,
+            "documentNumber": document_number,
             "runId": run_id,
         }
         return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)

@@ -11,6 +11,8 @@ from holdfast import types
 EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.ApiKey: ("limitedRoles",),
     types.CatalogItem: ("costHistory",),
+    types.ItemMovements: ("otherLostValues",),
+    types.LostItem: ("otherValues",),
     types.Movement: ("signals",),
     types.OffSale: ("upcoming",),
     types.Order: (
@@ -29,6 +31,13 @@ EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.StoreAvailability: ("incoming",),
     types.StoreStatus: ("agents", "silences"),
     types.WhoAmI: ("limitedRoles",),
+}
+
+# The member of a response that lists records with such lists, and the type of those records.
+NESTED_RECORDS: dict[object, tuple[str, object]] = {
+    types.CatalogPage: ("items", types.CatalogItem),
+    types.Order: ("edits", types.OrderEdit),
+    types.Report: ("lostItems", types.LostItem),
 }
 
 
@@ -128,6 +137,10 @@ def with_empty_lists(kind: object, value: Any, plain_dicts: bool = False) -> Any
         for outcome in value.get("outcomes", ()):
             if isinstance(body := outcome.get("body"), dict) and "payments" in body:
                 outcome["body"] = with_empty_lists(types.Order, body, plain_dicts)
+    elif kind in NESTED_RECORDS:
+        member, nested = NESTED_RECORDS[kind]
+        if isinstance(records := value.get(member), list):
+            value[member] = [with_empty_lists(nested, it, plain_dicts) for it in records]
     absent: dict[str, list[Any]] = {name: [] for name in EMPTY_LISTS.get(kind, ()) if name not in value}
     if plain_dicts:
         value.update(absent)

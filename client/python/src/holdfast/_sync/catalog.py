@@ -35,6 +35,7 @@ class Catalog(Methods):
         stopped: bool = False,
         contains: str | None = None,
         uncataloged: bool = False,
+        with_on_hand: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> Pages[types.CatalogItem]:
@@ -51,6 +52,7 @@ class Catalog(Methods):
             stopped: Only items under a stop-sale.
             contains: Only items with each of these words somewhere in their id, name or barcodes.
             uncataloged: Also the items that have rows in the caller's stores but no entry.
+            with_on_hand: Adds `onHand` to each entry, summed over the caller's stores or for `store_id`.
             cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
@@ -64,5 +66,6 @@ class Catalog(Methods):
             "stopped": stopped or None,
             "contains": contains or None,
             "uncataloged": uncataloged or None,
+            "withOnHand": with_on_hand or None,
         }
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)
