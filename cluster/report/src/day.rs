@@ -6,7 +6,7 @@ use holdfast_api::time;
 use holdfast_model::{Movement, UtcMillis};
 
 const DAY_MS: i64 = 86_400_000;
-const QUARTER_MS: i64 = 900_000;
+pub const QUARTER_MS: i64 = 900_000;
 pub const QUARTERS_PER_DAY: usize = (DAY_MS / QUARTER_MS) as usize;
 
 /// A date, counted from 1 January 1970.
@@ -20,6 +20,11 @@ impl Day {
         Self(time.0.div_euclid(DAY_MS))
     }
 
+    /// When the day begins in UTC.
+    pub(crate) const fn start(self) -> UtcMillis {
+        UtcMillis(self.0 * DAY_MS)
+    }
+
     /// Parses a date such as `2026-11-24`.
     #[must_use]
     pub fn parse(date: &str) -> Option<Self> {
@@ -29,7 +34,7 @@ impl Day {
 
 impl fmt::Display for Day {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(time::rfc3339(UtcMillis(self.0 * DAY_MS)).split('T').next().unwrap_or_default())
+        f.write_str(time::rfc3339(self.start()).split('T').next().unwrap_or_default())
     }
 }
 

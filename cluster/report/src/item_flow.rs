@@ -1,126 +1,186 @@
-//! Splits the change of an item's balance in a period by its causes, from the movements of its rows.
+//! Splits the change of an item's stock in a period by its causes, from the movements of its rows and the shipments to them.
 //!
-//! Each change falls on the day on which it occurred, as in the report of losses. The closing balance is the current one less the
-//! later changes, so the cost depends on the row's movements since the first day, and not on those before it.
+//! Each change falls on the time at which it occurred, as in the report of losses. The closing balance is the current one less the
+//! later changes, so the cost depends on the movements since the period began, and not on those before it.
 
 use std::cmp::Ordering;
-use std::ops::RangeInclusive;
+use std::collections::BTreeSet;
 
-use holdfast_api::ItemFigures;
-use holdfast_model::{Movement, MovementKind, ReceiptKind, UtcMillis};
+use holdfast_model::{Cause, ClusterTime, Movement, MovementKind, ReceiptKind, Seq, StoreId, UtcMillis};
 
-use crate::day::{occurred, quarter_starts};
-use crate::losses::{CLOCK_SLACK_MS, changed_at, concerns_count, log_entry, loss_of, reaches_back_to};
-use crate::{Count, CountLog, Day, Lookup, Zone};
+use crate::day::occurred;
+use crate::item_books::{Column, ItemBooks, ItemPeriod};
+use crate::losses::{
+    CLOCK_SLACK_MS, MISSING_AT_COUNT, changed_at, concerns_count, follows_creation, log_entry, loss_of,
+    reaches_back_to,
+};
+use crate::{Count, CountLog, Lookup};
 
-type Column = fn(&mut ItemFigures) -> &mut i64;
-
-/// The figures of one item in one store.
-pub struct ItemFlow<'a> {
-    zone: &'a Zone,
-    days: RangeInclusive<Day>,
-    figures: ItemFigures,
+/// The counts of one row, newest first. Their differences are final only once all of them are known.
+struct RowCounts {
+    /// Each has the time of the late change that it cancels, if any, and its own.
+    entries: Vec<(holdfast_api::Movement, Option<UtcMillis>, UtcMillis)>,
+    /// The counts that gave the row its first units.
+    openings: BTreeSet<u64>,
+    /// How far back the entries depend on other counts.
+    horizon: UtcMillis,
+    /// The row's newest movement that has not been read.
+    unread: Seq,
 }
 
-impl<'a> ItemFlow<'a> {
-    /// Starts the figures for the `days` of `zone`.
-    #[must_use]
-    pub fn new(zone: &'a Zone, days: RangeInclusive<Day>) -> Self {
-        Self { zone, days, figures: ItemFigures::default() }
-    }
-
-    /// Adds a row that has `on_hand` units after its `movements`, which come newest first. It reads only as many as it needs.
-    pub fn add_row(&mut self, on_hand: i64, movements: impl Iterator<Item = Movement>, lookup: &impl Lookup) {
-        self.figures.opening += on_hand;
-        self.figures.closing += on_hand;
-        let (mut horizon, mut counts) = (self.start(), Vec::new());
-        for movement in movements {
-            if movement.at_utc.0.saturating_add(CLOCK_SLACK_MS) < horizon.0 {
-                break;
-            }
-            if concerns_count(&movement) {
-                // A correction belongs to a count, which may be older than the period.
-                let changed_at = changed_at(&movement, lookup);
-                horizon = reaches_back_to(&movement, changed_at).map_or(horizon, |at| at.min(horizon));
-                counts.push((log_entry(&movement, lookup), changed_at, occurred(&movement)));
-            } else {
-                self.add_movement(&movement, lookup);
-            }
-        }
-        let mut log = CountLog::default();
-        for (entry, changed_at, at) in counts.iter().rev() {
-            let rest = log.add(entry, *changed_at, |count, sign| self.add_count(count, sign));
-            self.add(changed_at.unwrap_or(*at), rest, |it| &mut it.corrected, 1);
+impl RowCounts {
+    fn add(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        self.unread = movement.prev_seq;
+        if concerns_count(movement) {
+            let changed_at = changed_at(movement, lookup);
+            self.horizon =
+                reaches_back_to(movement, changed_at).map_or(self.horizon, |at| at.min(self.horizon));
+            self.entries.push((log_entry(movement, lookup), changed_at, occurred(movement)));
+            self.openings.extend(gives_first_units(movement, lookup).then_some(movement.seq.0));
         }
     }
 
-    /// Returns the figures.
-    #[must_use]
-    pub const fn finish(self) -> ItemFigures {
-        self.figures
+    fn column_of(&self, count: &Count) -> Column {
+        match count.difference.cmp(&0) {
+            _ if self.openings.contains(&count.seq) => Column::OpeningStock,
+            _ if !count.is_observation() => Column::Corrected,
+            Ordering::Less => Column::Lost,
+            Ordering::Equal | Ordering::Greater => Column::Found,
+        }
+    }
+}
+
+/// The flow of one item in one store. It takes each row's movements newest first.
+pub struct ItemFlow {
+    books: ItemBooks,
+    rows: Vec<RowCounts>,
+    /// The last receipt that named the store as its destination. If it is the excess of an arrival, that arrival names none.
+    last_receipt: Option<(Cause, ClusterTime)>,
+}
+
+impl ItemFlow {
+    pub const fn new(books: ItemBooks) -> Self {
+        Self { books, rows: Vec::new(), last_receipt: None }
     }
 
-    /// When the first day begins. Every zone's midnight is at a quarter of an hour of UTC.
-    fn start(&self) -> UtcMillis {
-        let first = *self.days.start();
-        let mut quarters = (first.0 - 1..=first.0 + 1).map(Day).flat_map(quarter_starts);
-        quarters.find(|&at| self.zone.day_of(at) >= first).unwrap_or(UtcMillis(0))
-    }
-
-    fn add_movement(&mut self, movement: &Movement, lookup: &impl Lookup) {
-        let at = occurred(movement);
-        if movement.kind == MovementKind::Shortfall && self.days.contains(&self.zone.day_of(at)) {
-            self.figures.lost_in_transit += movement.qty;
+    /// Adds a movement of `store`, or one of another store that ships goods to it or takes them back.
+    pub fn add(&mut self, store: &StoreId, movement: &Movement, lookup: &impl Lookup) {
+        if movement.store != *store {
+            // Blocked goods name their destination on the release that follows their departure.
+            let departure =
+                (movement.kind == MovementKind::Released).then(|| lookup.movement(movement.prev_seq));
+            return self.add_shipment(departure.flatten().as_ref().unwrap_or(movement));
+        }
+        match self.rows.iter_mut().find(|row| row.unread == movement.seq) {
+            Some(row) => row.add(movement, lookup),
+            None if concerns_count(movement) => {
+                let (entries, openings) = Default::default();
+                let mut row =
+                    RowCounts { entries, openings, horizon: self.books.start(), unread: movement.seq };
+                row.add(movement, lookup);
+                self.rows.push(row);
+            }
+            None => {}
+        }
+        if matches!(movement.cause, Cause::Transfer { .. }) {
+            self.add_transit(movement, lookup);
         }
         let change =
             if movement.kind == MovementKind::Created { movement.qty } else { movement.goods_moved() };
-        if change == 0 {
-            return;
+        if change != 0 {
+            let original = movement.reversal().and_then(|reversal| lookup.movement(reversal.of));
+            let original = original.as_ref().unwrap_or(movement);
+            let reason = loss_of(original).map_or("", |(reason, _)| reason);
+            self.books.add(occurred(movement), change, column_of(original, lookup), reason);
         }
-        let original = movement.reversal().and_then(|reversal| lookup.movement(reversal.of));
-        let (column, sign) = column_of(original.as_ref().unwrap_or(movement));
-        self.add(at, change, column, sign);
     }
 
-    fn add_count(&mut self, count: &Count, sign: i64) {
-        let (column, direction): (Column, i64) = match count.difference.cmp(&0) {
-            _ if !count.is_observation() => (|it| &mut it.corrected, 1),
-            Ordering::Less => (|it| &mut it.lost, -1),
-            Ordering::Equal | Ordering::Greater => (|it| &mut it.found, 1),
-        };
-        self.add(count.at, sign * count.difference, column, direction);
+    pub fn finish(mut self, lookup: &impl Lookup) -> ItemPeriod {
+        for mut row in self.rows {
+            // A correction belongs to a count, which may be older than the period.
+            while row.horizon < self.books.start()
+                && let Some(earlier) =
+                    lookup.movement(row.unread).filter(|it| may_reach(it.at_utc, row.horizon))
+            {
+                row.add(&earlier, lookup);
+            }
+            let mut log = CountLog::default();
+            for (entry, changed_at, at) in row.entries.iter().rev() {
+                let rest = log.add(entry, *changed_at, |count, sign| {
+                    self.books.add(count.at, sign * count.difference, row.column_of(count), MISSING_AT_COUNT);
+                });
+                self.books.add(changed_at.unwrap_or(*at), rest, Column::Corrected, "");
+            }
+        }
+        self.books.close()
     }
 
-    /// Adds a `change` of the balance. `sign` is -1 for a column of goods that leave.
-    fn add(&mut self, at: UtcMillis, change: i64, column: Column, sign: i64) {
-        let day = self.zone.day_of(at);
-        if day < *self.days.start() {
-            return;
-        }
-        self.figures.opening -= change;
-        if day > *self.days.end() {
-            self.figures.closing -= change;
-        } else {
-            *column(&mut self.figures) += sign * change;
+    /// Goods that leave a row enter transit, and those that reach one leave it.
+    fn add_shipment(&mut self, movement: &Movement) {
+        self.books.add(occurred(movement), -movement.goods_moved(), Column::InTransit, "");
+    }
+
+    /// A transfer that arrives at once names no destination, and is never in transit.
+    fn add_transit(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        let is_bound_here = destination(movement) == Some(&movement.store);
+        let command = Some((movement.cause.clone(), movement.at));
+        match movement.reversal().map_or(movement.kind, |reversal| reversal.kind) {
+            MovementKind::Shortfall => {
+                self.books.add(occurred(movement), -movement.qty, Column::LostInTransit, "");
+            }
+            MovementKind::TransferIn if is_bound_here || self.last_receipt.take() == command => {
+                self.add_shipment(movement);
+            }
+            MovementKind::Received if is_bound_here && movement.reversal().is_none() => {
+                self.last_receipt = command;
+            }
+            // While a merge has reached only one end of a transfer, this names the destination for the source's movement.
+            MovementKind::Expected if is_bound_here && movement.qty == 0 => {
+                let source = lookup.movement(Seq(movement.seq.0 - 1));
+                let source = source.filter(|it| it.cause == movement.cause && it.store != movement.store);
+                if let Some(source) = source.filter(|it| destination(it).is_none()) {
+                    self.add_shipment(&source);
+                }
+            }
+            _ => {}
         }
     }
 }
 
-fn column_of(movement: &Movement) -> (Column, i64) {
+/// Whether a record that was committed at `committed` can have occurred at `time` or later.
+pub const fn may_reach(committed: UtcMillis, time: UtcMillis) -> bool {
+    committed.0.saturating_add(CLOCK_SLACK_MS) >= time.0
+}
+
+pub fn destination(movement: &Movement) -> Option<&StoreId> {
+    let incoming = movement.detail.as_ref()?.incoming.as_ref();
+    incoming.map(|incoming| &incoming.to).or_else(|| movement.tagged()?.blocked_to.as_ref())
+}
+
+fn gives_first_units(movement: &Movement, lookup: &impl Lookup) -> bool {
+    movement.qty > 0 && movement.available == movement.qty && follows_creation(movement, lookup)
+}
+
+fn column_of(movement: &Movement, lookup: &impl Lookup) -> Column {
     let is_return = || {
         movement.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return))
             || movement.detail.as_ref().is_some_and(|detail| detail.returned_from.is_some())
     };
+    let is_import =
+        || movement.tagged().is_some_and(|it| it.run.is_some()) && movement.reason_code().is_none();
     // This is the reversal itself if its original has been trimmed.
     match movement.reversal().map_or(movement.kind, |reversal| reversal.kind) {
-        _ if movement.is_of_negative_balance() => (|it| &mut it.corrected, 1),
-        MovementKind::Sold | MovementKind::Confirmed => (|it| &mut it.sold, -1),
-        MovementKind::Received if is_return() => (|it| &mut it.returned, 1),
-        MovementKind::Received => (|it| &mut it.received, 1),
-        MovementKind::TransferIn => (|it| &mut it.transferred_in, 1),
-        MovementKind::TransferOut => (|it| &mut it.transferred_out, -1),
-        _ if movement.is_supplier_return() => (|it| &mut it.to_supplier, -1),
-        _ if loss_of(movement).is_some() => (|it| &mut it.lost, -1),
-        _ => (|it| &mut it.corrected, 1),
+        _ if movement.is_of_negative_balance() => Column::Corrected,
+        MovementKind::Created => Column::OpeningStock,
+        MovementKind::Adjusted if is_import() && gives_first_units(movement, lookup) => Column::OpeningStock,
+        MovementKind::Sold | MovementKind::Confirmed => Column::Sold,
+        MovementKind::Received if is_return() => Column::Returned,
+        MovementKind::Received => Column::Received,
+        MovementKind::TransferIn if movement.cancels_transfer() => Column::TransferCancelled,
+        MovementKind::TransferIn => Column::TransferredIn,
+        MovementKind::TransferOut => Column::TransferredOut,
+        _ if movement.is_supplier_return() => Column::ToSupplier,
+        _ if loss_of(movement).is_some() => Column::Lost,
+        _ => Column::Corrected,
     }
 }

@@ -1,16 +1,18 @@
-//! Sums up, by store and day, the promises that were kept and broken, the accuracy of counts, and losses. It also explains an item's
-//! balance by its movements. The node feeds it the ledger
-//! for `GET /report`, and the simulation of promises checks it against simulated shelves. It does no I/O.
+//! Sums up, by store and day, the promises that were kept and broken, the accuracy of counts, and losses. It also explains a store's
+//! stock by its movements. The node feeds it the ledger for `GET /report`, and the simulation of promises checks it against
+//! simulated shelves. It does no I/O.
 
 pub mod count_list;
 mod count_log;
 mod day;
+mod item_books;
 mod item_flow;
 mod losses;
 mod promises;
 mod row_chain;
 mod shortages;
 mod store_day;
+mod store_flow;
 #[cfg(test)]
 mod tests;
 mod totals;
@@ -20,15 +22,16 @@ mod zone;
 use std::ops::RangeInclusive;
 
 use holdfast_api::Report;
-use holdfast_model::{Movement, Record, Seq, StoreId};
+use holdfast_model::{Movement, MovementKind, Record, Seq, StoreId};
 
 pub use crate::count_log::{Count, CountLog};
 pub use crate::day::Day;
-pub use crate::item_flow::ItemFlow;
+pub use crate::item_books::ItemPeriod;
 use crate::losses::Losses;
 pub use crate::promises::PromisedLines;
 use crate::promises::Promises;
 pub use crate::store_day::StoreDay;
+pub use crate::store_flow::{StoreFlow, entry_or_blank};
 pub use crate::totals::ReportBuilder;
 use crate::totals::Totals;
 pub use crate::zone::Zone;
@@ -39,6 +42,11 @@ pub trait Lookup {
     fn movement(&self, seq: Seq) -> Option<Movement>;
     /// The current backorder limit of a movement's row. It stands in where the record that set the limit is out of reach.
     fn backorder_limit(&self, movement: &Movement) -> u64;
+
+    /// Whether an item is weighed or measured.
+    fn is_measured(&self, _item: &holdfast_model::ItemId) -> bool {
+        false
+    }
 
     /// An order as [`Summary::take_changes`] has last returned it.
     fn saved_order(&self, _order: holdfast_model::OrderId) -> Option<PromisedLines> {
@@ -69,8 +77,20 @@ impl Summary {
             Record::Movement(movement) => {
                 self.promises.note(movement, lookup);
                 self.losses.add(movement, lookup, &mut self.totals);
+                self.add_sale(movement, lookup);
             }
             Record::Order(event) => self.promises.settle(event, lookup, &mut self.totals),
+        }
+    }
+
+    fn add_sale(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        let kind = movement.reversal().map_or(movement.kind, |reversal| reversal.kind);
+        if matches!(kind, MovementKind::Sold | MovementKind::Confirmed) && !movement.is_of_negative_balance()
+        {
+            let units = -movement.goods_moved();
+            let items =
+                if units.abs() > 1 && lookup.is_measured(&movement.item) { units.signum() } else { units };
+            self.totals.add(&movement.store, day::occurred(movement), store_day::Figure::SOLD_ITEMS, items);
         }
     }
 

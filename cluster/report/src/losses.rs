@@ -12,6 +12,8 @@ use crate::{Count, CountLog, Lookup, row_chain};
 /// How far a commit time can be behind the time at which its count was taken: twice the error of the cluster's clock.
 pub const CLOCK_SLACK_MS: i64 = 2000;
 
+pub const MISSING_AT_COUNT: &str = "missing at a count";
+
 /// The counts of one row that were taken from `since` on.
 struct RowCounts {
     log: CountLog,
@@ -109,12 +111,15 @@ pub fn log_entry(movement: &Movement, lookup: &impl Lookup) -> holdfast_api::Mov
     let may_open = movement.kind == MovementKind::Counted
         && movement.available == movement.qty
         && entry.counted != Some(0);
-    if may_open && !entry.book_entry {
-        let previous =
-            row_chain::before(movement, lookup).find(|earlier| !matches!(earlier.cause, Cause::Policy(_)));
-        entry.book_entry = previous.is_some_and(|previous| previous.kind == MovementKind::Created);
-    }
+    entry.book_entry = entry.book_entry || (may_open && follows_creation(movement, lookup));
     entry
+}
+
+/// Whether nothing but its policy has happened to the movement's row since it was created.
+pub fn follows_creation(movement: &Movement, lookup: &impl Lookup) -> bool {
+    let previous =
+        row_chain::before(movement, lookup).find(|earlier| !matches!(earlier.cause, Cause::Policy(_)));
+    previous.is_some_and(|previous| previous.kind == MovementKind::Created)
 }
 
 /// For the correction that cancels a late change, when that change occurred.
@@ -136,7 +141,7 @@ fn book_count(count: &Count, totals: &mut Totals, Movement { store, item, .. }: 
         totals.add(store, count.at, Figure::COUNTS, sign);
         totals.add(store, count.at, Figure::EXACT_COUNTS, sign * i64::from(count.difference == 0));
         totals.find(store, item, count.at, sign * count.difference.max(0));
-        totals.lose(store, item, count.at, "missing at a count", -sign * count.difference.min(0));
+        totals.lose(store, item, count.at, MISSING_AT_COUNT, -sign * count.difference.min(0));
     }
 }
 

@@ -8,7 +8,7 @@ use holdfast_api::{Report, ReportFigures};
 use holdfast_model::{CatalogItem, ItemId, StoreId, UtcMillis};
 
 use crate::day::{QUARTERS_PER_DAY, quarter_of, quarter_starts};
-use crate::store_day::{Figure, MAX_REASONS, OTHER, StoreDay};
+use crate::store_day::{Figure, MAX_REASONS, OTHER, StoreDay, TimeOfDay};
 use crate::valuation::{CatalogLookup, LossTotals, Valuation};
 use crate::{Day, Zone};
 
@@ -25,14 +25,14 @@ impl Totals {
     /// Adds a loss, or takes one back if `units` is negative.
     pub fn lose(&mut self, store: &StoreId, item: &ItemId, at: UtcMillis, reason: &str, units: i64) {
         if units != 0 {
-            self.of(store, at).lose(quarter_of(at), item, reason, units);
+            self.of(store, at).lose(TimeOfDay::of(at), item, reason, units);
         }
     }
 
     /// Adds units that a count has found, or takes them back.
     pub fn find(&mut self, store: &StoreId, item: &ItemId, at: UtcMillis, units: i64) {
         if units != 0 {
-            self.of(store, at).add_units(quarter_of(at), Figure::FOUND_UNITS, item, units);
+            self.of(store, at).add_units(TimeOfDay::of(at), Figure::FOUND_UNITS, item, units);
         }
     }
 
@@ -106,21 +106,24 @@ impl<'a> ReportBuilder<'a> {
         let Some(positions) = self.positions.get(&day) else { return };
         let (sum, store_losses) = self.stores.entry(store.clone()).or_default();
         let amounts = figures.amounts().map(|(cell, amount)| (cell, None, amount));
-        let item_units = figures.item_units().map(|(cell, item, units)| (cell, Some(item), units));
+        let item_units = figures.item_units().map(|((time, figure), item, units)| {
+            let at = time.on(day);
+            ((quarter_of(at), figure), Some((item, at)), units)
+        });
         for ((quarter, figure), item, amount) in amounts.chain(item_units) {
             let Some(position) = positions[usize::from(quarter)] else { continue };
             figure.add_to(sum, amount);
             figure.add_to(&mut self.days[position].1, amount);
             match (item, figure.reason()) {
-                (Some(item), Some(reason)) => {
-                    let loss = self.valuation.lose(item, amount);
+                (Some((item, at)), Some(reason)) => {
+                    let loss = self.valuation.lose(item, at, amount);
                     let (units, of_reason) = self.reasons.entry(figures.reason(reason).into()).or_default();
                     *units = units.saturating_add(amount);
                     for totals in [of_reason, &mut *store_losses, &mut self.day_losses[position]] {
                         totals.add(&loss);
                     }
                 }
-                (Some(item), None) => self.valuation.find(item, amount),
+                (Some((item, at)), None) => self.valuation.find(item, at, amount),
                 (None, _) => {}
             }
         }

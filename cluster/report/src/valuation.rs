@@ -1,16 +1,28 @@
-//! Totals a report's losses by unit and at cost. The summaries keep only quantities, so a corrected cost applies to the past too.
+//! Totals a report's losses by unit and at the costs of their times. The summaries keep only quantities, so a cost that is dated
+//! back applies to the past too.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use holdfast_api::{LostItem, Money, MoneyTotals, UnitTotal, UnitTotals, ValuedLosses};
-use holdfast_model::{CatalogItem, ItemId};
+use holdfast_model::{Amount, CatalogItem, Currency, ItemId, UtcMillis};
 
 /// The most items that a report lists.
 const MAX_LISTED_ITEMS: usize = 50;
 
 /// Returns the entry of an item, or of the one that it was merged into.
 pub type CatalogLookup<'a> = &'a dyn Fn(&ItemId) -> CatalogItem;
+
+pub fn money(amount_minor: i64, currency: Currency) -> Money {
+    Money::of(amount_minor, Amount::new(1, currency).expect("1 is a valid amount"), None)
+}
+
+/// Takes an item's main value out of its `values` by currency: that in the currency of its `cost`, or else the first.
+pub fn split(mut values: Vec<Money>, cost: Option<Amount>) -> (Option<Money>, Vec<Money>) {
+    let position = values.iter().position(|value| Some(value.currency) == cost.map(Amount::currency));
+    let main = (!values.is_empty()).then(|| values.remove(position.unwrap_or(0)));
+    (main.or_else(|| Some(money(0, cost?.currency()))), values)
+}
 
 /// The losses of one day, store, reason or item.
 #[derive(Clone, Default)]
@@ -51,7 +63,8 @@ pub struct Loss<'a> {
 pub struct Valuation<'a> {
     lookup: CatalogLookup<'a>,
     entries: HashMap<ItemId, CatalogItem>,
-    by_item: BTreeMap<ItemId, (i64, MoneyTotals)>,
+    /// Each item's lost units, their value, and whether any had no cost at their time.
+    by_item: BTreeMap<ItemId, (i64, MoneyTotals, bool)>,
     found: LossTotals,
 }
 
@@ -60,23 +73,24 @@ impl<'a> Valuation<'a> {
         Self { lookup, entries: HashMap::new(), by_item: BTreeMap::new(), found: LossTotals::default() }
     }
 
-    fn value(&mut self, item: &ItemId, qty: i64) -> Option<Money> {
+    fn value(&mut self, item: &ItemId, at: UtcMillis, qty: i64) -> Option<Money> {
         let entry = self.entries.entry(item.clone()).or_insert_with(|| (self.lookup)(item));
-        Some(Money::of(qty, entry.tagged.cost?, entry.tagged.unit.as_ref()))
+        Some(Money::of(qty, entry.tagged.cost_at(at)?, entry.tagged.unit.as_ref()))
     }
 
     /// Adds a loss to its item, and returns it for the other totals.
-    pub fn lose(&mut self, item: &ItemId, qty: i64) -> Loss<'_> {
-        let value = self.value(item, qty);
+    pub fn lose(&mut self, item: &ItemId, at: UtcMillis, qty: i64) -> Loss<'_> {
+        let value = self.value(item, at, qty);
         let entry = &self.entries[item];
-        let (units, total) = self.by_item.entry(entry.item.clone()).or_default();
+        let (units, total, lacks_cost) = self.by_item.entry(entry.item.clone()).or_default();
+        *lacks_cost |= value.is_none();
         *units = units.saturating_add(qty);
         value.iter().for_each(|value| total.add(value));
         Loss { entry, qty, value }
     }
 
-    pub fn find(&mut self, item: &ItemId, qty: i64) {
-        let value = self.value(item, qty);
+    pub fn find(&mut self, item: &ItemId, at: UtcMillis, qty: i64) {
+        let value = self.value(item, at, qty);
         self.found.add(&Loss { entry: &self.entries[item], qty, value });
     }
 
@@ -87,16 +101,15 @@ impl<'a> Valuation<'a> {
 
     /// The items with the largest losses by value, followed by those without a cost, and the number of all items without one.
     pub fn largest_losses(&self) -> (Vec<LostItem>, u64) {
-        let lost = self.by_item.iter().filter(|(_, (qty, _))| *qty != 0);
-        let mut items = Vec::from_iter(lost.map(|(item, (qty, total))| {
+        let lost = self.by_item.iter().filter(|(_, (qty, ..))| *qty != 0);
+        let without_cost = lost.clone().filter(|(_, (.., lacks_cost))| *lacks_cost).count() as u64;
+        let mut items = Vec::from_iter(lost.map(|(item, (qty, total, lacks_cost))| {
             let entry = self.entries.get(item).cloned().unwrap_or_else(|| (self.lookup)(item));
-            let value = entry
-                .tagged
-                .cost
-                .map(|cost| total.to_vec().pop().unwrap_or_else(|| Money::of(0, cost, None)));
-            LostItem::new(entry, *qty, value)
+            let (value, others) = split(total.to_vec(), entry.tagged.cost.filter(|_| !lacks_cost));
+            let mut line = LostItem::new(entry, *qty, value);
+            line.other_values = others;
+            line
         }));
-        let without_cost = items.iter().filter(|item| item.value.is_none()).count() as u64;
         items
             .sort_by_key(|item| Reverse((item.value.as_ref().map(|it| it.amount_minor), item.whole_units())));
         items.truncate(MAX_LISTED_ITEMS);

@@ -11,8 +11,8 @@ mod store;
 #[cfg(test)]
 mod tests;
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeMap, HashSet};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -25,6 +25,7 @@ use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreI
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_replica::{LedgerError, Replica, SLICE_RECORDS};
 use holdfast_report::count_list::Entry;
+pub use holdfast_report::entry_or_blank;
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
 
@@ -65,14 +66,12 @@ pub trait LedgerSource {
     fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
         CatalogItem::new(item.clone())
     }
+    /// The weighed or measured items that `records` move.
+    fn measured_items(&self, _records: &[Record]) -> HashSet<ItemId> {
+        HashSet::new()
+    }
     /// The cluster's current time in UTC.
     fn now(&self) -> UtcMillis;
-}
-
-/// See [`LedgerSource::catalog_entry`].
-pub fn entry_or_blank(inventory: &holdfast_model::Inventory, item: &ItemId) -> CatalogItem {
-    let item = inventory.final_id(item);
-    inventory.catalog_item(item).unwrap_or_else(|| CatalogItem::new(item.clone()))
 }
 
 impl LedgerSource for Replica {
@@ -95,6 +94,16 @@ impl LedgerSource for Replica {
 
     fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
         self.read(|inventory| entry_or_blank(inventory, item))
+    }
+
+    fn measured_items(&self, records: &[Record]) -> HashSet<ItemId> {
+        let moved = records.iter().filter_map(Record::movement).filter(|it| it.goods_moved().abs() > 1);
+        self.read(|inventory| {
+            moved
+                .filter(|it| inventory.item_tags(&it.item).unit.is_some())
+                .map(|it| it.item.clone())
+                .collect()
+        })
     }
 
     fn now(&self) -> UtcMillis {
@@ -290,8 +299,13 @@ impl OpenSummary {
             let text = format!("the records after {} are missing", self.position.through);
             return Err(SummaryError::Ledger(LedgerError::Damaged(text)));
         }
-        let lookup =
-            LocalLookup { ledger, records: &records, store: &self.store, failure: RefCell::default() };
+        let lookup = LocalLookup {
+            ledger,
+            records: &records,
+            store: &self.store,
+            measured: OnceCell::new(),
+            failure: RefCell::default(),
+        };
         for record in &records {
             self.unsaved.add(record, &lookup);
             let mut append = |movement: &Movement| {
@@ -337,7 +351,9 @@ impl OpenSummary {
     ) -> Result<Report, SummaryError> {
         let catalog = |item: &ItemId| {
             let mut entry = ledger.catalog_entry(item);
-            entry.tagged.cost.take_if(|_| !query.shows_costs);
+            if !query.shows_costs {
+                entry.tagged.hide_costs();
+            }
             entry
         };
         let mut builder = ReportBuilder::new(&query.zone, query.days.clone(), &catalog);
@@ -384,6 +400,8 @@ struct LocalLookup<'a, L> {
     /// The records that are being added. Most look-ups are for a neighbour.
     records: &'a [Record],
     store: &'a SummaryStore,
+    /// Read for all of `records` at once, to take the state's lock only once.
+    measured: OnceCell<HashSet<ItemId>>,
     /// Why a look-up has returned nothing although there may be something. The figures are then wrong.
     failure: RefCell<Option<SummaryError>>,
 }
@@ -405,6 +423,10 @@ impl<L: LedgerSource> Lookup for LocalLookup<'_, L> {
 
     fn backorder_limit(&self, movement: &Movement) -> u64 {
         self.ledger.backorder_limit(movement)
+    }
+
+    fn is_measured(&self, item: &ItemId) -> bool {
+        self.measured.get_or_init(|| self.ledger.measured_items(self.records)).contains(item)
     }
 
     fn saved_order(&self, order: OrderId) -> Option<holdfast_report::PromisedLines> {

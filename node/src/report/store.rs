@@ -91,7 +91,8 @@ fn order_key(order: OrderId) -> Vec<u8> {
 }
 
 impl SummaryStore {
-    /// Keeps the summaries of release 0.5, which lack only the count lists' evidence. A trimmed ledger could not rebuild their days.
+    /// Keeps the summaries of release 0.5, which lack the count lists' evidence, the sales and the exact times of losses. A trimmed
+    /// ledger could not rebuild their days.
     pub fn adopt_previous(root: &Path, epoch: &str) -> io::Result<()> {
         let (previous, current) = (root.join(format!("{epoch}-2")), root.join(format!("{epoch}-{FORMAT}")));
         if previous.is_dir() && !current.exists() { fs::rename(previous, current) } else { Ok(()) }

@@ -1,7 +1,7 @@
-//! The reports on stock: its value, each item's movements in a period, and the rows to count.
+//! The reports on stock: its value, its movements in a period, and the rows to count.
 
 use holdfast_api::routes::{CountListRoute, StockReportRoute};
-use holdfast_api::{CountList, ItemReport, RankBy, StockValueReport, StoreValue};
+use holdfast_api::{CountList, ItemReport, PeriodReport, RankBy, StockValueReport, StoreValue};
 use holdfast_model::{Reference, StoreId};
 
 use crate::transport::url::{Url, path};
@@ -44,17 +44,55 @@ impl Client {
 
     /// Returns the value of the stock of `store`, or of all the caller's stores, by category.
     pub async fn stock_value(&self, store: Option<&StoreId>) -> Result<Vec<StoreValue>, Error> {
-        let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
-        loop {
-            let url =
-                Url(path(StockReportRoute::Value, &[])).with("storeId", store).with("after", after.as_ref());
-            let page: StockValueReport = self.get(&url.0).await?;
-            stores.extend(page.stores);
-            after = page.next;
-            if after.is_none() {
-                return Ok(stores);
-            }
+        Ok(self.stock_value_at(store, None, None).await?.stores)
+    }
+
+    /// Like [`Self::stock_value`], at a past time in RFC 3339, or at the end of a date in `time_zone`. It reads all pages.
+    pub async fn stock_value_at(
+        &self,
+        store: Option<&StoreId>,
+        at: Option<&str>,
+        time_zone: Option<&str>,
+    ) -> Result<StockValueReport, Error> {
+        let url = || Url(path(StockReportRoute::Value, &[])).with("storeId", store);
+        let mut report: StockValueReport =
+            self.get(&url().with("at", at).with("timeZone", time_zone).0).await?;
+        while let Some(after) = &report.next {
+            let page: StockValueReport =
+                self.get(&url().with("at", report.at.as_ref()).with("after", Some(after)).0).await?;
+            report.stores.extend(page.stores);
+            report.next = page.next;
         }
+        Ok(report)
+    }
+
+    /// Returns the opening value, movements, revaluation and closing value of `store`, or of all the caller's stores. The days are
+    /// as in [`ItemReportQuery`]. It reads all pages, and returns each store once.
+    pub async fn period_report(
+        &self,
+        store: Option<&StoreId>,
+        from: Option<&str>,
+        to: Option<&str>,
+        time_zone: Option<&str>,
+    ) -> Result<PeriodReport, Error> {
+        let url = |from: Option<&str>, to: Option<&str>, after: Option<&String>| {
+            let url =
+                Url(path(StockReportRoute::Period, &[])).with("storeId", store).with("timeZone", time_zone);
+            url.with("from", from).with("to", to).with("after", after).0
+        };
+        let mut report: PeriodReport = self.get(&url(from, to, None)).await?;
+        while report.next.is_some() {
+            let page: PeriodReport =
+                self.get(&url(Some(&report.from), Some(&report.to), report.next.as_ref())).await?;
+            for part in page.stores {
+                match report.stores.last_mut().filter(|last| last.store_id == part.store_id) {
+                    Some(last) => last.add(&part.values, part.items_without_cost),
+                    None => report.stores.push(part),
+                }
+            }
+            report.next = page.next;
+        }
+        Ok(report)
     }
 
     /// Returns each item's opening balance, movements and closing balance in a store. It reads all pages.

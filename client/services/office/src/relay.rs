@@ -86,6 +86,7 @@ const RELAYED: &[Access] = &[
     SettingsRoute::Configure.access(),
     SettingsRoute::Get.access(),
     StockReportRoute::Items.access(),
+    StockReportRoute::Period.access(),
     StockReportRoute::Value.access(),
     StockRoute::Adjust.access(),
     StockRoute::Count.access(),

@@ -168,6 +168,7 @@ pub(crate) mod openapi {
                     }))
                     .query::<bool>("stopped", "Only items under a stop-sale.")
                     .contains_in("the id, the name and the barcodes")
+                    .query::<bool>("withOnHand", "Whether each entry has `onHand`, summed over the caller's stores or for `storeId`.")
                     .query::<bool>("uncataloged", "Whether items that have rows in the caller's stores but no entry are listed too.")
                     .query::<bool>(
                         "rowless",

@@ -7,7 +7,7 @@ use holdfast_model::{CatalogItem, ItemId, ItemName, Unit};
 use crate::catalog::{Money, UnitTotal};
 use crate::wire::macros::open_responses;
 
-/// Losses at their items' current costs, and by unit.
+/// Losses, each at the cost of its time, and by unit.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -52,6 +52,9 @@ pub struct ReportFigures {
     pub lost_units: i64,
     /// The units that counts found beyond the records.
     pub found_units: i64,
+    /// The pieces that were sold or handed over. A line of a weighed or measured item counts as one.
+    #[serde(default)]
+    pub sold_items: i64,
 }
 
 open_responses! {
@@ -108,9 +111,12 @@ open_responses! {
         unit: Option<Unit>,
         /// The lost quantity, as it is stocked.
         qty: i64,
-        /// Its value at the current cost, if the item has one.
+        /// Its value, with each loss at the cost of its time, if the item has one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Money>,
+        /// The losses of a time when the cost had another currency than `value`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        other_values: Vec<Money>,
     }
 
     /// One day of a report.
@@ -159,6 +165,7 @@ impl std::ops::AddAssign for ReportFigures {
         self.exact_counts += other.exact_counts;
         self.lost_units = self.lost_units.saturating_add(other.lost_units);
         self.found_units = self.found_units.saturating_add(other.found_units);
+        self.sold_items = self.sold_items.saturating_add(other.sold_items);
     }
 }
 
@@ -166,7 +173,14 @@ impl LostItem {
     /// The line of the item with this catalog `entry`.
     #[must_use]
     pub fn new(entry: CatalogItem, qty: i64, value: Option<Money>) -> Self {
-        Self { item_id: entry.item, name: entry.name, unit: entry.tagged.unit, qty, value }
+        Self {
+            item_id: entry.item,
+            name: entry.name,
+            unit: entry.tagged.unit,
+            qty,
+            value,
+            other_values: Vec::new(),
+        }
     }
 
     /// The quantity in millionths of a piece or of a whole unit, by which items without a cost are ranked.

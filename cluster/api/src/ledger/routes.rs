@@ -20,11 +20,12 @@ families! {
     ReportRoute {
         Get: ("GET", "/report", READ, LookedUp),
     }
-    /// Routes that report on stock: its value, and each item's movements in a period.
+    /// Routes that report on stock: its value, and its movements in a period by item and in money.
     #[non_exhaustive]
     StockReportRoute {
         Value: ("GET", "/report/stock-value", READ, LookedUp),
         Items: ("GET", "/report/items", READ, LookedUp),
+        Period: ("GET", "/report/period", READ, LookedUp),
     }
     /// Routes for the change feed, and for a snapshot to start it from.
     FeedRoute {
@@ -58,7 +59,7 @@ pub(crate) mod openapi {
     use crate::ledger::{
         Cursor, FeedLine, MovementPage, NewReversal, Report, Run, SnapshotLine, StoreChanges,
     };
-    use crate::ledger::{ItemReport, StockValueReport};
+    use crate::ledger::{ItemReport, PeriodReport, StockValueReport};
     use crate::openapi::Document;
     use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
@@ -69,6 +70,9 @@ pub(crate) mod openapi {
 
     /// Adds the reports on stock.
     pub fn describe_stock_reports(document: &mut Document) {
+        const REFUSALS: &[Code] =
+            &[Code::UnknownItem, Code::Overloaded, Code::LedgerRebuilding, Code::LedgerDamaged];
+        const ZONE: &str = "The IANA time zone of the days, such as `Europe/Madrid`. The default is UTC.";
         document
             .operation(
                 StockReportRoute::Value,
@@ -77,11 +81,34 @@ pub(crate) mod openapi {
             )
             .query::<StoreId>("storeId", "Only this store.")
             .query::<StoreId>("after", "The `next` value of the previous page.")
+            .query::<String>(
+                "at",
+                "A past time in RFC 3339, or a date for the end of that day. The default is now.",
+            )
+            .query::<String>("timeZone", "The IANA time zone of a date in `at`. The default is UTC.")
             .pages()
             .looks()
             .answers::<StockValueReport>(200, "A page of the caller's stores.")
-            .refuses(&[Code::UnknownItem]);
+            .refuses(REFUSALS);
         let day = |name: &str, about: &str| json!({"name": name, "in": "query", "description": about, "schema": {"type": "string", "format": "date"}});
+        let from =
+            day("from", "The first day, at most 365 days ago. Without it, the report covers four weeks.");
+        let to = day("to", "The last day. The default is today.");
+        document
+            .operation(
+                StockReportRoute::Period,
+                "periodReport",
+                "Report each store's opening value, movements, revaluation and closing value",
+            )
+            .query::<StoreId>("storeId", "Only this store.")
+            .parameter(from.clone())
+            .parameter(to.clone())
+            .query::<String>("timeZone", ZONE)
+            .query::<String>("after", "The `next` value of the previous page.")
+            .pages()
+            .looks()
+            .answers::<PeriodReport>(200, "A page of the caller's stores.")
+            .refuses(REFUSALS);
         document
             .operation(
                 StockReportRoute::Items,
@@ -92,21 +119,15 @@ pub(crate) mod openapi {
                 "name": "storeId", "in": "query", "required": true, "description": "The store.",
                 "schema": {"$ref": "#/components/schemas/StoreId"},
             }))
-            .parameter(day(
-                "from",
-                "The first day, at most 365 days ago. Without it, the report covers four weeks.",
-            ))
-            .parameter(day("to", "The last day. The default is today."))
-            .query::<String>(
-                "timeZone",
-                "The IANA time zone of the days, such as `Europe/Madrid`. The default is UTC.",
-            )
+            .parameter(from)
+            .parameter(to)
+            .query::<String>("timeZone", ZONE)
             .query::<Reference>("category", "Only items of this category.")
             .query::<u64>("after", "The `next` value of the previous page.")
             .pages()
             .looks()
             .answers::<ItemReport>(200, "A page of the store's items.")
-            .refuses(&[Code::UnknownItem, Code::Overloaded, Code::LedgerRebuilding, Code::LedgerDamaged]);
+            .refuses(REFUSALS);
     }
 
     /// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
@@ -121,6 +142,10 @@ pub(crate) mod openapi {
                     .query::<StoreId>("storeId", "Filter by store.")
                     .query::<ItemId>("itemId", "Filter by item.")
                     .query::<Reference>("reference", "Only records with exactly this reference.")
+                    .query::<Reference>(
+                        "documentNumber",
+                        "Only records whose reference is this number, whatever its case, separators and leading zeros.",
+                    )
                     .query::<RunId>("runId", "Only the movements of this import or stocktake.")
                     .query::<bool>(
                         "orderEvents",

@@ -1,18 +1,18 @@
-//! The response bodies of the reports on stock: its value now, and each item's movements in a period.
+//! The response bodies of the reports on stock: its value at a time, and its movements in a period by item and in money.
 
-use holdfast_model::{ItemId, ItemName, Reference, StoreId, Unit};
+use holdfast_model::{Currency, ItemId, ItemName, Reference, StoreId, Unit};
 use serde::{Deserialize, Serialize};
 
 use crate::catalog::{Money, UnitTotal};
 use crate::wire::macros::open_responses;
 
-/// The stock on hand of some rows, at its current cost.
+/// The stock on hand of some rows, at the costs of the report's time.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct StockValue {
-    /// The value by currency. Goods in transit belong to no store, and are left out.
+    /// The value by currency.
     pub value: Vec<Money>,
     /// The quantities by unit.
     pub on_hand: Vec<UnitTotal>,
@@ -31,7 +31,7 @@ pub struct StockValue {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ItemFigures {
-    /// The units on hand before the first day.
+    /// The stock on hand before the first day.
     pub opening: i64,
     /// Deliveries from suppliers.
     pub received: i64,
@@ -45,21 +45,33 @@ pub struct ItemFigures {
     pub sold: i64,
     /// Waste, write-offs, negative adjustments and units missing at counts.
     pub lost: i64,
-    /// Units that counts found beyond the records.
+    /// Stock that counts found beyond the records.
     pub found: i64,
     /// Returns to suppliers.
     pub to_supplier: i64,
     /// Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative.
     pub corrected: i64,
-    /// The units on hand after the last day.
+    /// The stock on hand after the last day.
     pub closing: i64,
-    /// Units that were sent to the store and never arrived. They are a loss, but were never part of its balance.
+    /// Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance.
     pub lost_in_transit: i64,
+    /// The part of `corrected` with which new rows began.
+    #[serde(default)]
+    pub opening_stock: i64,
+    /// The part of `transferredIn` that came back from the store's own cancelled transfers.
+    #[serde(default)]
+    pub transfer_cancelled: i64,
 }
 
 open_responses! {
     /// The value of the stock of some stores.
     StockValueReport {
+        /// The time of the value, in RFC 3339, if the request named one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        at: Option<String>,
+        /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ledger_starts_at: Option<String>,
         /// The stores, ordered by id. A page can be short, and still have a `next`.
         stores: Vec<StoreValue>,
         /// The value of `after` for the next page, or null on the last page.
@@ -75,6 +87,55 @@ open_responses! {
         total: StockValue,
         /// Its categories by name, and last the items that have none.
         categories: Vec<CategoryValue>,
+        /// The goods that other stores have shipped to it, and that have not arrived. They are no part of `value`.
+        #[serde(default)]
+        in_transit: StockValue,
+    }
+
+    /// One page of the stores' opening values, movements and closing values in a period.
+    PeriodReport {
+        /// The first day, such as `2026-12-01`.
+        from: String,
+        /// The last day.
+        to: String,
+        /// The time zone of the days.
+        time_zone: String,
+        /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ledger_starts_at: Option<String>,
+        /// The stores, ordered by id. A large store can continue on the next page, so add up the entries with one `storeId`.
+        stores: Vec<StorePeriod>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<String>,
+    }
+
+    /// One store's period in money.
+    StorePeriod {
+        /// The store.
+        store_id: StoreId,
+        /// The items that have stock or movements without a cost, which are missing from `values`.
+        items_without_cost: u64,
+        /// The figures, in the order of their currencies' codes.
+        values: Vec<PeriodValue>,
+    }
+
+    /// A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening +
+    /// received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing.
+    /// For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
+    PeriodValue {
+        /// The ISO 4217 code of the currency.
+        currency: Currency,
+        /// The values of the item report's figures.
+        #[serde(flatten)]
+        figures: ItemFigures,
+        /// The change in the value of the stock on hand that comes from changed costs.
+        revaluation: i64,
+        /// The goods on their way to the store before the first day.
+        in_transit_opening: i64,
+        /// The goods on their way to the store after the last day.
+        in_transit_closing: i64,
+        /// The change in the value of those goods that comes from changed costs.
+        in_transit_revaluation: i64,
     }
 
     /// The value of one category in one store.
@@ -120,12 +181,15 @@ open_responses! {
         /// Its figures.
         #[serde(flatten)]
         figures: ItemFigures,
-        /// `closing` at the current cost. Absent if the item has none, or the caller's role is limited.
+        /// `closing` at the cost of the last day's end. Absent if the item has none, or the caller's role is limited.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         closing_value: Option<Money>,
-        /// `lost` and `lostInTransit` at the current cost. Absent in the same cases.
+        /// `lost` and `lostInTransit`, each loss at the cost of its time. Absent in the same cases.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lost_value: Option<Money>,
+        /// The losses of a time when the cost had another currency than `lostValue`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        other_lost_values: Vec<Money>,
     }
 }
 
@@ -133,7 +197,7 @@ impl StockValueReport {
     /// Creates a page.
     #[must_use]
     pub const fn new(stores: Vec<StoreValue>, next: Option<StoreId>) -> Self {
-        Self { stores, next }
+        Self { at: None, ledger_starts_at: None, stores, next }
     }
 }
 
@@ -146,7 +210,77 @@ impl StoreValue {
         categories: Vec<(Option<Reference>, StockValue)>,
     ) -> Self {
         let categories = categories.into_iter().map(|(category, total)| CategoryValue { category, total });
-        Self { store_id, total, categories: categories.collect() }
+        Self { store_id, total, categories: categories.collect(), in_transit: StockValue::default() }
+    }
+}
+
+impl PeriodReport {
+    /// Creates a page without stores.
+    #[must_use]
+    pub const fn new(from: String, to: String, time_zone: String) -> Self {
+        Self { from, to, time_zone, ledger_starts_at: None, stores: Vec::new(), next: None }
+    }
+}
+
+impl StorePeriod {
+    /// Creates a store without figures.
+    #[must_use]
+    pub const fn new(store_id: StoreId) -> Self {
+        Self { store_id, items_without_cost: 0, values: Vec::new() }
+    }
+
+    /// Adds the figures of an item, of another page or of another store.
+    pub fn add(&mut self, values: &[PeriodValue], items_without_cost: u64) {
+        self.items_without_cost += items_without_cost;
+        for mut value in values.iter().cloned() {
+            let Some(sum) = self.values.iter_mut().find(|sum| sum.currency == value.currency) else {
+                self.values.push(value);
+                self.values.sort_by_cached_key(|sum| sum.currency.to_string());
+                continue;
+            };
+            for (sum, amount) in sum.amounts_mut().into_iter().zip(value.amounts_mut()) {
+                *sum = sum.saturating_add(*amount);
+            }
+        }
+    }
+}
+
+impl PeriodValue {
+    /// Creates figures that are all 0.
+    #[must_use]
+    pub fn new(currency: Currency) -> Self {
+        Self {
+            currency,
+            figures: ItemFigures::default(),
+            revaluation: 0,
+            in_transit_opening: 0,
+            in_transit_closing: 0,
+            in_transit_revaluation: 0,
+        }
+    }
+
+    const fn amounts_mut(&mut self) -> [&mut i64; 18] {
+        let it = &mut self.figures;
+        [
+            &mut it.opening,
+            &mut it.received,
+            &mut it.returned,
+            &mut it.transferred_in,
+            &mut it.transferred_out,
+            &mut it.sold,
+            &mut it.lost,
+            &mut it.found,
+            &mut it.to_supplier,
+            &mut it.corrected,
+            &mut it.closing,
+            &mut it.lost_in_transit,
+            &mut it.opening_stock,
+            &mut it.transfer_cancelled,
+            &mut self.revaluation,
+            &mut self.in_transit_opening,
+            &mut self.in_transit_closing,
+            &mut self.in_transit_revaluation,
+        ]
     }
 }
 
@@ -159,13 +293,14 @@ impl ItemReport {
 }
 
 impl ItemMovements {
-    /// The line of the item with this catalog `entry`.
+    /// The line of the item with this catalog `entry`, valued at its current cost.
     #[must_use]
     pub fn new(entry: holdfast_model::CatalogItem, figures: ItemFigures) -> Self {
         let value = |qty| Some(Money::of(qty, entry.tagged.cost?, entry.tagged.unit.as_ref()));
         Self {
             closing_value: value(figures.closing),
             lost_value: value(figures.lost.saturating_add(figures.lost_in_transit)),
+            other_lost_values: Vec::new(),
             item_id: entry.item,
             name: entry.name,
             category: entry.tagged.category,

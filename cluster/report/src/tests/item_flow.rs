@@ -5,13 +5,20 @@ use holdfast_model::MODEL_VERSION;
 
 use super::*;
 
+pub fn periods(shop: &Shop, store: &str, first: i64, last: i64) -> Vec<ItemPeriod> {
+    let times = Zone::UTC.times_of(Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
+    let mut flow = StoreFlow::new(store.parse().unwrap(), times);
+    assert_eq!(flow.load(&shop.inventory, 0, 100, None), None);
+    for movement in shop.ledger.iter().rev().filter_map(Record::movement) {
+        if flow.needs(movement.at_utc) {
+            flow.add(movement, shop);
+        }
+    }
+    flow.finish(shop).map(|(_, item)| item).collect()
+}
+
 fn flow(shop: &Shop, first: i64, last: i64) -> ItemFigures {
-    let zone = Zone::UTC;
-    let mut flow = ItemFlow::new(&zone, Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
-    let movements =
-        shop.ledger.iter().rev().filter_map(Record::movement).filter(|it| it.store.as_str() == "S1");
-    flow.add_row(shop.row().on_hand, movements.cloned(), shop);
-    let it = flow.finish();
+    let it = periods(shop, "S1", first, last)[0].figures;
     let (arrived, left) =
         (it.received + it.returned + it.transferred_in + it.found, it.transferred_out + it.sold + it.lost);
     assert_eq!(it.opening + arrived - left - it.to_supplier + it.corrected, it.closing, "{it:?}");

@@ -20,7 +20,7 @@ use tokio::time::timeout;
 use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
-use crate::http::paging::{page_response, read_page};
+use crate::http::paging::{await_scan_turn, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, parse_query_with_lists, search_text};
 use crate::http::search::ItemSearch;
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
@@ -38,9 +38,13 @@ const LIST_PARAMETERS: &[&str] = &[
     "stopped",
     "contains",
     "uncataloged",
+    "withOnHand",
     "after",
     "limit",
 ];
+
+/// The items whose stock is summed under one lock. Each reads a row in every store.
+const SUMS_PER_TURN: usize = 10;
 
 /// The routes that search, read, put and delete catalog entries.
 pub fn routes() -> Routes<App> {
@@ -58,11 +62,26 @@ pub fn routes() -> Routes<App> {
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let mut page = find(&app, &principal, &uri).await?;
+    let params = parse_query_with_lists(&uri, LIST_PARAMETERS, &["itemId", "attribute"])?;
+    let with_on_hand = params.boolean("withOnHand")?;
+    let mut page = find(&app, &principal, &params).await?;
+    if with_on_hand {
+        let store = params.id::<StoreId>("storeId")?;
+        let stores = principal.listed_stores(store.as_ref())?;
+        for entries in page.items.chunks_mut(SUMS_PER_TURN) {
+            app.replica().read(|inventory| {
+                for entry in entries {
+                    entry.on_hand = inventory.on_hand_in(stores, &entry.item_id);
+                }
+            });
+            await_scan_turn(&app).await;
+        }
+    }
     if !principal.sees_costs() {
         page.items.iter_mut().for_each(CatalogItem::hide_cost);
     }
-    let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
+    let lines = |it: &CatalogItem| 1 + it.codes.len() + it.components.len() + it.cost_history.len();
+    let lines = page.items.iter().map(lines).sum();
     page_response(&app, lines, || page).await
 }
 
@@ -89,14 +108,13 @@ fn detail_filter(params: &Params) -> Result<Option<CatalogFilter>, Problem> {
     Ok(is_set.then_some(filter))
 }
 
-async fn find(app: &App, principal: &Principal, uri: &Uri) -> Result<CatalogPage, Problem> {
-    let params = parse_query_with_lists(uri, LIST_PARAMETERS, &["itemId", "attribute"])?;
+async fn find(app: &App, principal: &Principal, params: &Params) -> Result<CatalogPage, Problem> {
     let (after, limit) = (params.number("after")?, params.limit()?);
     let code = params.id::<Code>("code")?;
     let words = params
         .id::<ItemName>("q")
         .map_err(|_| malformed("q must have 1 to 256 bytes, and no control characters"))?;
-    let only_kits = choice(&params, "kits", [("true", true), ("false", false)])?.unwrap_or(false);
+    let only_kits = choice(params, "kits", [("true", true), ("false", false)])?.unwrap_or(false);
     if code.is_some() && (words.is_some() || only_kits || after.is_some()) {
         return Err(malformed("code finds one item, so it cannot be combined with q, kits or after"));
     }
@@ -117,21 +135,21 @@ async fn find(app: &App, principal: &Principal, uri: &Uri) -> Result<CatalogPage
     if named.len() > MAX_NAMED_ITEMS {
         return Err(malformed(format!("itemId may be given at most {MAX_NAMED_ITEMS} times")));
     }
-    let details = detail_filter(&params)?;
+    let details = detail_filter(params)?;
     if details.is_some() && (code.is_some() || store.is_some() || !named.is_empty()) {
         return Err(malformed(
             "category, supplier, attribute and stopped cannot be combined with code, storeId or itemId",
         ));
     }
     let items = ItemSearch {
-        text: search_text(&params)?,
+        text: search_text(params)?,
         with_uncataloged: params.boolean("uncataloged")?,
         stores: principal.listed_stores(store.as_ref())?,
     };
     if items.with_uncataloged && code.is_some() {
         return Err(malformed("uncataloged cannot be combined with code"));
     }
-    await_consistency(app, &params).await?;
+    await_consistency(app, params).await?;
     if !named.is_empty() {
         let found =
             app.replica().read(|it| Vec::from_iter(named.iter().filter_map(|item| items.select(it, item))));

@@ -88,6 +88,24 @@ impl Inventory {
         Scan::new(items.collect(), (end < roster.len()).then_some(end as u64))
     }
 
+    /// The units that other stores have shipped to a row and that have not arrived, including blocked ones.
+    #[must_use]
+    pub fn shipped_to(&self, store: &StoreId, item: &ItemId) -> i64 {
+        let row = self.row_slot(store, item).filter(|&row| self.transfers.in_transit_on(row) > 0);
+        let Some(row) = row else { return 0 };
+        let open = self.open_transfers_on(row).map(|ix| self.transfers.get(ix));
+        let shipped = open.filter(|transfer| transfer.to == row && !transfer.is_delivery());
+        shipped.fold(0, |sum: i64, transfer| sum.saturating_add_unsigned(transfer.in_transit()))
+    }
+
+    /// The stores that have a record or have ever had a row, in no particular order.
+    pub fn past_and_present_stores(&self) -> impl Iterator<Item = &StoreId> {
+        let stores = (0_u32..).take(self.stores.len()).map(|ix| (ix, self.stores.text(ix)));
+        stores
+            .filter(|&(ix, store)| !self.rows.roster(ix).is_empty() || self.store_record(store).is_some())
+            .map(|(_, store)| store)
+    }
+
     fn reserves_in(&self, store: &StoreId, hold: &Hold) -> bool {
         hold.reserved_lines().any(|(row, _)| self.stores.text(self.rows.get(row).store) == store)
     }

@@ -8,6 +8,7 @@ mod report;
 mod row_chain;
 mod run_changes;
 mod stock_reports;
+mod store_flow;
 
 use holdfast_http::Routes;
 
