@@ -1,6 +1,7 @@
 mod count_list;
 mod item_flow;
 mod losses;
+mod period;
 mod promises;
 mod shop;
 mod totals;

@@ -130,12 +130,13 @@ fn a_cancelled_preorder_is_not_broken() {
 
 #[test]
 fn neither_a_substitute_nor_the_rest_of_a_broken_line_is_kept() {
-    for (rest, substituted) in [(("S1", "cup", 2), 1), (("S2", "mug", 1), 0)] {
+    // S2 is listed only for its sale.
+    for (rest, substituted, stores) in [(("S1", "cup", 2), 1, 1), (("S2", "mug", 1), 0, 2)] {
         let mut shop = promised();
         count_mugs(&mut shop, "S1", 1);
         edit(&mut shop, &[("S1", "mug", 1), rest]);
         fulfil_rest(&mut shop);
-        assert_eq!(kept_broken_moved(&shop), [[0, 1, 0]]);
+        assert_eq!(kept_broken_moved(&shop), [[0, 1, 0], [0, 0, 0]][..stores]);
         assert_eq!(figures(&shop, 0).substituted, substituted);
     }
 }

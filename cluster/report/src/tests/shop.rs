@@ -1,7 +1,7 @@
 //! The real state machine in virtual time, driven by JSON. The tests of the planner and of the agent include this file too.
 
 use holdfast_api::{BatchCommand, time};
-use holdfast_model::{ClusterTime, Command, Entry, Fetched, Inventory, Record, Request, Seq, UtcMillis};
+use holdfast_model::{ClusterTime, Command, Entry, Fetched, Inventory, Key, Record, Request, Seq, UtcMillis};
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -77,7 +77,11 @@ impl Shop {
         (&self.inventory.row(&"S1".parse().unwrap(), &"mug".parse().unwrap()).unwrap()).into()
     }
 
-    pub fn apply(&mut self, mut command: Command) {
+    pub fn apply(&mut self, command: Command) {
+        self.apply_with_key(command, None);
+    }
+
+    pub fn apply_with_key(&mut self, mut command: Command, key: Option<Key>) {
         command.assign_ids(|| {
             self.last_id += 1;
             Uuid::from_u128(self.last_id)
@@ -90,7 +94,7 @@ impl Shop {
             command.attach_originals(query.run(read, |movement| self.inventory.row_head(movement)).unwrap());
         }
         let stamp = ClusterTime((utc(self.hour).0 - utc(0).0).cast_unsigned());
-        let requests = vec![Request { command, key: None, actor: None }];
+        let requests = vec![Request { command, key, actor: None }];
         let entry = Entry { stamp, utc_offset_ms: Some(utc(0).0), requests };
         let applied = self.inventory.apply(&entry);
         assert!(applied.replies[0].result.is_ok(), "{:?} for {entry:?}", applied.replies[0]);

@@ -113,3 +113,15 @@ fn a_days_memory_does_not_grow_with_its_records() {
     }
     assert_eq!(day.amounts().count(), 96);
 }
+
+#[test]
+fn a_day_of_release_0_5_opens_with_its_losses_at_the_start_of_their_quarter() {
+    use holdfast_model::codec;
+
+    let (no_cells, by_item) = (Vec::<u8>::new(), vec![((95_u8, 7_u8, "mug"), 3_i64)]);
+    let day: StoreDay =
+        codec::decode(&codec::encode(&(&no_cells, &no_cells, by_item, vec!["theft"]))).unwrap();
+    let ((time, figure), item, units) = day.item_units().next().unwrap();
+    assert_eq!((time.on(Day::of(utc(0))).0, item, units), (utc(24).0 - 900_000, &mug(), 3));
+    assert_eq!(day.reason(figure.reason().unwrap()), "theft");
+}
