@@ -7,6 +7,7 @@ mod lines;
 #[cfg(feature = "parquet")]
 mod parquet_file;
 mod past_rows;
+pub mod period_report;
 pub mod stock_reports;
 
 use std::collections::{HashMap, HashSet};

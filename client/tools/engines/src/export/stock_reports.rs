@@ -4,7 +4,7 @@ use std::path::Path;
 
 use holdfast_files::money;
 use holdfast_sdk::api::{ItemMovements, ItemReport, Money, StoreValue};
-use holdfast_sdk::model::{StoreId, Unit, to_decimal};
+use holdfast_sdk::model::{Currency, StoreId, Unit, to_decimal};
 use serde_json::{Value, json};
 
 use super::Kind::{Decimal, Number, Text};
@@ -21,6 +21,8 @@ const STOCK_VALUE: &[Column] = &[
     ("itemsWithoutCost", Number),
     ("negativeItems", Number),
     ("onHand", Text),
+    ("inTransitValue", Decimal),
+    ("inTransit", Text),
 ];
 
 const ITEMS: &[Column] = &[
@@ -46,9 +48,12 @@ const ITEMS: &[Column] = &[
     ("closingValue", Decimal),
     ("lostValue", Decimal),
     ("currency", Text),
+    ("openingStock", Decimal),
+    ("transferCancelled", Decimal),
 ];
 
 /// Writes a line for each store, category and currency. Only a category's first line has its counts, so that every column adds up.
+/// The goods in transit follow on lines without a `value`.
 pub fn save_stock_value(path: &Path, stores: &[StoreValue]) -> CliResult {
     let mut lines = Vec::new();
     for (store, category) in
@@ -69,25 +74,42 @@ pub fn save_stock_value(path: &Path, stores: &[StoreValue]) -> CliResult {
         lines.push(first);
         lines.extend(total.value.iter().skip(1).map(Some).map(priced));
     }
+    for StoreValue { store_id, in_transit, .. } in stores.iter().filter(|store| store.in_transit.items > 0) {
+        let priced = |value: Option<&Money>| json!({"storeId": store_id, "inTransitValue": value.map(decimal), "currency": value.map(|it| it.currency)});
+        let mut first = priced(in_transit.value.first());
+        first["inTransit"] = json!(amounts::by_unit(&in_transit.on_hand));
+        lines.push(first);
+        lines.extend(in_transit.value.iter().skip(1).map(Some).map(priced));
+    }
     save(path, STOCK_VALUE, lines.into_iter())
 }
 
-/// Writes a line for each item.
+/// Writes a line for each item, and one with only `lostValue` for each other currency in which it has losses.
 pub fn save_items(path: &Path, store: &StoreId, report: &ItemReport) -> CliResult {
-    let line = |item: &ItemMovements| {
-        let mut line = json!({
-            "storeId": store, "from": report.from, "to": report.to, "itemId": item.item_id, "name": item.name,
-            "category": item.category, "unit": item.unit.as_ref().map(Unit::name),
-            "closingValue": item.closing_value.as_ref().map(decimal), "lostValue": item.lost_value.as_ref().map(decimal),
-            "currency": item.closing_value.as_ref().map(|value| value.currency),
-        });
+    let lines = |item: &ItemMovements| {
+        let priced = |currency: Option<Currency>, lost: Option<&Money>| {
+            json!({
+                "storeId": store, "from": report.from, "to": report.to, "itemId": item.item_id, "name": item.name,
+                "category": item.category, "unit": item.unit.as_ref().map(Unit::name),
+                "lostValue": lost.map(decimal), "currency": currency,
+            })
+        };
+        let currency = item.closing_value.as_ref().or(item.lost_value.as_ref()).map(|value| value.currency);
+        let (lost, others): (Vec<_>, Vec<_>) = item
+            .lost_value
+            .iter()
+            .chain(&item.other_lost_values)
+            .partition(|it| Some(it.currency) == currency);
+        let mut first = priced(currency, lost.first().copied());
+        first["closingValue"] = json!(item.closing_value.as_ref().map(decimal));
         let decimals = item.unit.as_ref().map_or(0, Unit::decimals);
         for (name, qty) in json!(item.figures).as_object().expect("the figures are a struct") {
-            line[name] = qty.as_i64().map_or(Value::Null, |qty| json!(to_decimal(qty, decimals)));
+            first[name] = qty.as_i64().map_or(Value::Null, |qty| json!(to_decimal(qty, decimals)));
         }
-        line
+        let others = others.into_iter().map(|lost| priced(Some(lost.currency), Some(lost)));
+        Vec::from_iter(std::iter::once(first).chain(others))
     };
-    save(path, ITEMS, report.items.iter().map(line))
+    save(path, ITEMS, report.items.iter().flat_map(lines))
 }
 
 fn decimal(value: &Money) -> String {

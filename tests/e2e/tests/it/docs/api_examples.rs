@@ -378,7 +378,8 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
                     // So is that of a catalog entry, which covers the start of its stop-sale.
                     let is_stopped_version = name == "version" && shown.contains_key("stopSale");
                     // A report's period ends today.
-                    let is_report_day = matches!(name.as_str(), "from" | "to") && shown.contains_key("items");
+                    let is_report_day = matches!(name.as_str(), "from" | "to")
+                        && (shown.contains_key("items") || shown.contains_key("stores"));
                     let exactly = exactly
                         && !is_tally_time
                         && !is_stocktake_version

@@ -103,6 +103,7 @@ pub fn path_of(access: &Access, store_index: usize) -> String {
             "/report",
             "/report/stock-value",
             "/report/items",
+            "/report/period",
             "/agreements",
         ]
         .contains(&access.path);

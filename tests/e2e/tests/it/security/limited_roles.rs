@@ -100,7 +100,7 @@ async fn each_limited_role_reaches_only_its_routes_on_every_service() {
                 let is_allowed = BROWSE.iter().chain(listed).any(|it| *it == route)
                     || (role == "floor"
                         && access.need == Need::Role(Role::Read)
-                        && access.path != "/report/stock-value");
+                        && !["/report/stock-value", "/report/period"].contains(&access.path));
                 let body = (access.method != "GET").then(|| body_of(access.method, access.path, 0));
                 let response =
                     http.send(access.method.parse().unwrap(), &path_of(access, 0), &[], body).await;

@@ -1,5 +1,6 @@
 //! `holdfast report`, and its report of promises, counts and losses.
 
+mod period;
 mod stock;
 
 use clap::{Args, Subcommand};
@@ -44,7 +45,7 @@ struct Period {
 
 #[derive(Debug, Subcommand)]
 enum StockReport {
-    /// Show the value of the stock on hand at its current cost, by store and category
+    /// Show the value of the stock by store and category, now or at a past time
     ///
     /// Example: holdfast report stock-value --file value.csv
     StockValue(stock::ValueArgs),
@@ -52,6 +53,10 @@ enum StockReport {
     ///
     /// Example: holdfast report items --store S1 --category Dairy
     Items(stock::ItemArgs),
+    /// Show each store's opening value, purchases, sales, losses, revaluation and closing value, with the goods in transit
+    ///
+    /// Example: holdfast report period --time-zone Europe/Madrid --file month.csv
+    Period(period::PeriodArgs),
 }
 
 /// A line of the table of stores or of days.
@@ -68,6 +73,7 @@ impl ReportArgs {
             }
             Some(StockReport::StockValue(args)) => return args.run(client, out).await,
             Some(StockReport::Items(args)) => return args.run(client, out).await,
+            Some(StockReport::Period(args)) => return args.run(client, out).await,
             None => {}
         }
         let read =
@@ -92,13 +98,20 @@ impl ReportArgs {
     }
 }
 
+/// The tables have no column for sales.
+fn is_blank(mut figures: ReportFigures) -> bool {
+    figures.sold_items = 0;
+    figures == ReportFigures::default()
+}
+
 fn text(report: &Report) -> String {
-    if report.stores.is_empty() {
+    let stores = report.stores.iter().filter(|store| !is_blank(store.figures));
+    if stores.clone().next().is_none() {
         return format!("no promise, count or loss from {} to {}", report.from, report.to);
     }
     // A store and a day have only one sum of what counts found, which means nothing if it adds grams to pieces.
     let shows_found = report.found_by_unit.iter().all(|total| total.unit.is_none());
-    let stores = report.stores.iter().map(|store| (store.store_id.as_str(), store.figures, &store.valued));
+    let stores = stores.map(|store| (store.store_id.as_str(), store.figures, &store.valued));
     let days = report.days.iter().map(|day| (day.date.as_str(), day.figures, &day.valued));
     let mut parts = vec![
         format!("{} to {}, in {}", report.from, report.to, report.time_zone.as_deref().unwrap_or("UTC")),
@@ -109,7 +122,7 @@ fn text(report: &Report) -> String {
         ),
         figures_table(
             "day",
-            &Vec::from_iter(days.skip_while(|(_, figures, _)| *figures == ReportFigures::default())),
+            &Vec::from_iter(days.skip_while(|(_, figures, _)| is_blank(*figures))),
             shows_found,
         ),
     ];
@@ -129,7 +142,10 @@ fn text(report: &Report) -> String {
             vec![
                 item.item_id.to_string(),
                 amounts::in_unit(item.qty, item.unit.as_ref()),
-                item.value.as_ref().map_or_else(|| "no cost".to_owned(), amounts::value),
+                item.value.as_ref().map_or_else(
+                    || "no cost".to_owned(),
+                    |value| amounts::values(&[std::slice::from_ref(value), &item.other_values].concat()),
+                ),
                 or_blank(item.name.as_ref()),
             ]
         };

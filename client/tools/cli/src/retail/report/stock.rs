@@ -8,7 +8,7 @@ use holdfast_engines::export::stock_reports;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
 use holdfast_engines::output::{Output, amounts, quantity};
-use holdfast_sdk::api::{ItemMovements, MoneyTotals, StockValue, StoreValue, UnitTotals};
+use holdfast_sdk::api::{ItemMovements, MoneyTotals, StockValue, StockValueReport, StoreValue, UnitTotals};
 use holdfast_sdk::model::{Reference, StoreId, Unit, to_decimal};
 use holdfast_sdk::{Client, ItemReportQuery};
 use serde::Serialize;
@@ -21,6 +21,12 @@ pub struct ValueArgs {
     /// Report only on this store
     #[arg(long)]
     store: Option<StoreId>,
+    /// Show the value at this RFC 3339 time, or at the end of this date, at the costs of that time [default: now]
+    #[arg(long, value_name = "TIME")]
+    at: Option<String>,
+    /// Time zone of a date in --at, such as Europe/London [default: UTC]
+    #[arg(long, value_name = "ZONE", requires = "at")]
+    time_zone: Option<String>,
     /// Also write a line for each store and category to this file: .csv, .jsonl or .parquet
     #[arg(long)]
     file: Option<PathBuf>,
@@ -47,21 +53,35 @@ pub struct ItemArgs {
 
 /// The value of the stock, in the shape of `-o json`.
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 struct Valuation {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at: Option<String>,
     stores: Vec<StoreValue>,
     total: StockValue,
+    in_transit: StockValue,
 }
 
 impl ValueArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let stores = client.stock_value(self.store.as_ref()).await?;
+        let StockValueReport { at, ledger_starts_at, stores, .. } =
+            client.stock_value_at(self.store.as_ref(), self.at.as_deref(), self.time_zone.as_deref()).await?;
         if let Some(path) = &self.file {
             stock_reports::save_stock_value(path, &stores)?;
         }
-        let valuation = Valuation { total: total_of(&stores), stores };
+        if let Some(at) = &at {
+            out.line(&format!("at {at}\n"))?;
+        }
+        let total = total_of(stores.iter().map(|store| &store.total));
+        let in_transit = total_of(stores.iter().map(|store| &store.in_transit));
+        let valuation = Valuation { at, stores, total, in_transit };
         out.print(&valuation, value_table)?;
-        if valuation.total.items_without_cost > 0 {
-            let rows = quantity(valuation.total.items_without_cost, "row", "rows");
+        if let Some(start) = ledger_starts_at {
+            out.note(&format!("warning: the ledger is trimmed, so the quantities are those of {start}"));
+        }
+        let without_cost = valuation.total.items_without_cost + valuation.in_transit.items_without_cost;
+        if without_cost > 0 {
+            let rows = quantity(without_cost, "row", "rows");
             out.note(&format!(
                 "warning: the value leaves out {rows} without a cost; see holdfast catalog put --cost"
             ));
@@ -89,19 +109,23 @@ impl ItemArgs {
                 report.items.len()
             ));
         }
-        if let Some(start) = &report.ledger_starts_at {
-            out.note(&format!(
-                "warning: the ledger is trimmed, so movements before {start} are part of the opening balance"
-            ));
-        }
+        warn_if_trimmed(out, report.ledger_starts_at.as_deref());
         Ok(())
     }
 }
 
-fn total_of(stores: &[StoreValue]) -> StockValue {
+pub fn warn_if_trimmed(out: &Output, ledger_starts_at: Option<&str>) {
+    if let Some(start) = ledger_starts_at {
+        out.note(&format!(
+            "warning: the ledger is trimmed, so movements before {start} are part of the opening balance"
+        ));
+    }
+}
+
+fn total_of<'a>(stores: impl Iterator<Item = &'a StockValue>) -> StockValue {
     let (mut total, mut value, mut on_hand) =
         (StockValue::default(), MoneyTotals::default(), UnitTotals::default());
-    for StoreValue { total: store, .. } in stores {
+    for store in stores {
         store.value.iter().for_each(|amount| value.add(amount));
         store.on_hand.iter().for_each(|part| on_hand.add(part.qty, part.unit.as_ref()));
         total.items += store.items;
@@ -138,6 +162,11 @@ fn value_table(valuation: &Valuation) -> Table {
     if valuation.stores.len() > 1 {
         lines.push(line("(total)", "(all)", &valuation.total));
     }
+    if valuation.in_transit.items > 0 {
+        lines.push(line("(in transit)", "(all)", &valuation.in_transit));
+        let both = total_of([&valuation.total, &valuation.in_transit].into_iter());
+        lines.push(line("(with transit)", "(all)", &both));
+    }
     numbers(
         sparse_table(
             &["store", "category", "value", "on hand", "rows"],
@@ -154,6 +183,7 @@ fn item_table(items: &[ItemMovements]) -> Table {
         let (it, decimals) = (&item.figures, item.unit.as_ref().map_or(0, Unit::decimals));
         let always = |qty: i64| to_decimal(qty, decimals);
         let if_any = |qty: i64| or_blank((qty != 0).then(|| always(qty)));
+        let lost = item.lost_value.iter().chain(&item.other_lost_values).filter(|it| it.amount_minor != 0);
         vec![
             item.item_id.to_string(),
             or_blank(item.name.as_ref()),
@@ -171,7 +201,9 @@ fn item_table(items: &[ItemMovements]) -> Table {
             always(it.closing),
             if_any(it.lost_in_transit),
             or_blank(item.closing_value.as_ref().map(amounts::value)),
-            or_blank(item.lost_value.as_ref().filter(|value| value.amount_minor != 0).map(amounts::value)),
+            Vec::from_iter(lost.map(amounts::value)).join(" + "),
+            if_any(it.opening_stock),
+            if_any(it.transfer_cancelled),
         ]
     };
     let titles = [
@@ -191,6 +223,8 @@ fn item_table(items: &[ItemMovements]) -> Table {
         "lost in transit",
         "closing at cost",
         "lost at cost",
+        "opening stock",
+        "cancelled transfers",
     ];
     numbers(sparse_table(&["item"], &titles, items.iter().map(cells).collect()), 2)
 }

@@ -1,5 +1,6 @@
 //! Losses by unit and at cost, the value of the stock, and each item's balances.
 
+use holdfast_kit::scenario::store::{now_ms, time};
 use serde_json::json;
 
 use super::{Chain, column, euros, text};
@@ -49,12 +50,86 @@ async fn losses_are_totalled_by_unit_and_at_cost_and_a_supplier_return_is_none()
     chain.assert_has(&items, json!({"items": [mugs]})).await;
 
     let phone = chain.node.with_key(Some(&key(&chain.node, "phone", &["floor"], Some(&["East"])).await));
-    for path in
-        ["/catalog/mug", "/catalog?storeId=East", "/report?storeId=East", "/report/stock-value", &items]
-    {
+    for path in [
+        "/catalog/mug",
+        "/catalog?storeId=East",
+        "/report?storeId=East",
+        "/report/stock-value",
+        "/report/period",
+        &items,
+    ] {
         let response = phone.get(path).await;
         assert!(matches!(response.status, 200 | 403), "{path}: {}", response.body);
         assert!(!response.body.to_string().contains("amountMinor"), "{path}: {}", response.body);
+    }
+}
+
+#[tokio::test]
+async fn a_closed_period_keeps_its_costs_and_has_the_goods_in_transit_and_a_late_note() {
+    let (chain, now) = (Chain::start().await, now_ms());
+    let ago = |days: i64| time(now - days * 86_400_000);
+    let day = |days: i64| ago(days)[..10].to_owned();
+    chain.put("/catalog/oil", json!({"cost": euros(635), "costFrom": ago(20)})).await;
+    let receive = "/inventory/East/items/oil/receive";
+    chain.post(receive, json!({"qty": 100, "occurredAt": ago(9)})).await;
+    chain.post("/inventory/East/items/oil/sale", json!({"qty": 30, "occurredAt": ago(8)})).await;
+    chain
+        .post(
+            "/inventory/East/items/oil/adjust",
+            json!({"delta": -2, "reason": "broken", "occurredAt": ago(7)}),
+        )
+        .await;
+    let bottles =
+        json!({"itemId": "oil", "fromStoreId": "East", "toStoreId": "West", "qty": 12, "occurredAt": ago(5)});
+    let transfer = text(&chain.post("/transfers", bottles).await["transferId"]);
+    chain.put("/catalog/oil", json!({"cost": euros(790), "costFrom": ago(3)})).await;
+    chain.post(receive, json!({"qty": 24, "occurredAt": ago(5)})).await;
+    chain
+        .assert_has(
+            "/report/stock-value?storeId=West",
+            json!({"stores": [{"inTransit": {"value": [euros(12 * 790)]}}]}),
+        )
+        .await;
+    chain.post(&format!("/transfers/{transfer}/receive"), json!({"occurredAt": ago(2)})).await;
+
+    let closed = format!("from={}&to={}", day(10), day(5));
+    let east = json!({
+        "opening": 0, "received": 124 * 635, "transferredOut": 12 * 635, "sold": 30 * 635, "lost": 2 * 635, "revaluation": 0,
+        "closing": 80 * 635,
+    });
+    let first_page = json!({"stores": [{"storeId": "East", "values": [east]}], "next": "0.West"});
+    chain.assert_has(&format!("/report/period?{closed}&limit=1"), first_page).await;
+    let west = json!({"stores": [{"values": [{"closing": 0, "inTransitClosing": 12 * 635}]}]});
+    // A page that begins within a store follows each row instead of the store's index.
+    for after in ["0.West", "1.West"] {
+        chain.assert_has(&format!("/report/period?{closed}&after={after}"), west.clone()).await;
+    }
+    let values =
+        json!([{"value": [euros(80 * 635)]}, {"items": 0, "inTransit": {"value": [euros(12 * 635)]}}]);
+    chain.assert_has(&format!("/report/stock-value?at={}", day(5)), json!({"stores": values})).await;
+    chain
+        .assert_has(
+            &format!("/report?{closed}"),
+            json!({"lostValue": [euros(2 * 635)], "total": {"soldItems": 30}}),
+        )
+        .await;
+    let oil = json!({"closingValue": euros(80 * 635), "lostValue": euros(2 * 635)});
+    chain.assert_has(&format!("/report/items?storeId=East&{closed}"), json!({"items": [oil]})).await;
+
+    let next = json!([
+        {"values": [{"opening": 80 * 635, "revaluation": 80 * 155, "closing": 80 * 790}]},
+        {"values": [{"inTransitOpening": 12 * 635, "inTransitRevaluation": 12 * 155, "transferredIn": 12 * 790}]},
+    ]);
+    chain.assert_has(&format!("/report/period?from={}&to={}", day(4), day(1)), json!({"stores": next})).await;
+
+    for (query, cause) in [
+        ("stock-value?at=yesterday", "RFC 3339"),
+        ("stock-value?at=2999-01-01", "future"),
+        ("stock-value?at=2026-01-01&timeZone=Mars", "time zone"),
+        ("period?after=West", "after"),
+    ] {
+        let refused = chain.node.get(&format!("/report/{query}")).await.expect(400).body;
+        assert!(text(&refused["detail"]).contains(cause), "{refused}");
     }
 }
 

@@ -42,8 +42,18 @@ async fn the_commands_of_the_rerouting_guide_move_a_line() {
 }
 
 #[tokio::test]
-async fn the_commands_of_the_report_guide_keep_a_promise() {
-    let (cluster, _, shown) = follow("report.md").await;
+async fn the_commands_of_the_report_guide_keep_a_promise_and_close_a_month() {
+    let (cluster, dir, shown) = follow("report.md").await;
+    for line in [
+        "Hove GBP 0.00 787.40 76.20 190.50 12.70 0.00 508.00",
+        "(in transit) GBP 0.00 0.00 76.20 0.00 0.00 0.00 76.20",
+        "(total) GBP 0.00 787.40 76.20 76.20 190.50 12.70 0.00 584.20",
+        "(in transit) (all) 76.20 GBP 12 1 (with transit) (all) 584.20 GBP 92",
+    ] {
+        assert!(shown.contains(line), "{line:?} is not in {shown}");
+    }
+    let month = std::fs::read_to_string(dir.path().join("month.csv")).unwrap();
+    assert!(month.contains("\nTOTAL,,") && month.ends_with(",0.00,584.20,0.00,0.00,0.00\n"), "{month}");
     let total = cluster.http(0).get("/report").await.expect(200).body["total"].take();
     assert_eq!([&total["kept"], &total["moved"], &total["broken"]], [1, 1, 0], "{shown}");
 }

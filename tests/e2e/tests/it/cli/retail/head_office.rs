@@ -76,8 +76,11 @@ async fn the_guide_to_transfers_works_and_a_document_is_booked_whole_or_not_at_a
     }
     let seq = shell.json("movements Depot/plate").await[0]["seq"].take();
     shell.json(&format!("reverse {seq} --reason early")).await;
-    let returned = shell.json("transfer import returns.csv --as supplier-returns --reference RMA-13").await;
+    let dated = "--reference RMA-13 --occurred-at 2025-12-31T12:00:00Z";
+    let returned = shell.json(&format!("transfer import returns.csv --as supplier-returns {dated}")).await;
     assert_eq!(returned["applied"], 1, "a reversed return is booked again");
+    assert_eq!(shell.json("movements Depot/plate").await[0]["occurredAt"], "2025-12-31T12:00:00.000Z");
+    shell.shows(&format!("transfer import ely.csv --as deliveries {dated}"), 2, &["move no goods"]).await;
 
     shell.json("transfer request Depot/bowl Ely 2 --reference TR-8").await;
     let import = "transfer import ely.csv --as requests --from Depot --to Ely --reference TR-8";
@@ -106,6 +109,11 @@ async fn the_guide_to_transfers_works_and_a_document_is_booked_whole_or_not_at_a
             "after a rename: {line}"
         );
     }
+
+    let lost = shell.json("transfer ship Depot/bowl Ely 1").await["transferId"].take();
+    let lost = lost.as_str().expect("an id");
+    shell.json(&format!("transfer close {lost} --reason lost --occurred-at 2025-12-31T12:00:00Z")).await;
+    assert_eq!(shell.json("movements Ely/bowl").await[0]["occurredAt"], "2025-12-31T12:00:00.000Z");
 }
 
 #[tokio::test]
@@ -163,9 +171,14 @@ async fn losses_and_variances_are_shown_by_unit_and_ranked_by_value() {
         .await;
     let read = |name: &str| std::fs::read_to_string(shell.dir.path().join(name)).unwrap();
     assert!(
-        read("value.csv").contains("\nS1,Electrical,-400.00,EUR,1,0,1,'-1\nS1,Veg,4.20,EUR,1,0,0,3.500 kg\n"),
+        read("value.csv")
+            .contains("\nS1,Electrical,-400.00,EUR,1,0,1,'-1,,\nS1,Veg,4.20,EUR,1,0,0,3.500 kg,,\n"),
         "{}",
         read("value.csv")
     );
-    assert!(read("items.csv").ends_with(",5.000,3.500,0.000,4.20,1.80,EUR\n"), "{}", read("items.csv"));
+    assert!(
+        read("items.csv").ends_with(",5.000,3.500,0.000,4.20,1.80,EUR,5.000,0.000\n"),
+        "{}",
+        read("items.csv")
+    );
 }

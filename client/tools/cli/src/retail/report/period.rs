@@ -1,0 +1,111 @@
+//! `holdfast report period`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use comfy_table::Table;
+use holdfast_engines::export::period_report::{self, Line, LineKind};
+use holdfast_engines::output::failure::CliResult;
+use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
+use holdfast_engines::output::{Output, quantity};
+use holdfast_files::money;
+use holdfast_sdk::Client;
+use holdfast_sdk::api::PeriodReport;
+use holdfast_sdk::model::StoreId;
+use serde::Serialize;
+
+use super::Period;
+
+/// Arguments of `holdfast report period`.
+#[derive(Debug, Args)]
+pub struct PeriodArgs {
+    /// Report only on this store
+    #[arg(long)]
+    store: Option<StoreId>,
+    #[command(flatten)]
+    period: Period,
+    /// Also write the table's lines to this file: .csv, .jsonl or .parquet
+    #[arg(long)]
+    file: Option<PathBuf>,
+}
+
+/// The report, in the shape of `-o json`.
+#[derive(Serialize)]
+struct WithTotals<'a> {
+    #[serde(flatten)]
+    report: &'a PeriodReport,
+    totals: Vec<&'a Line>,
+}
+
+impl PeriodArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let Period { from, to, time_zone } = &self.period;
+        let report = client
+            .period_report(self.store.as_ref(), from.as_deref(), to.as_deref(), time_zone.as_deref())
+            .await?;
+        let lines = period_report::lines(&report);
+        if let Some(path) = &self.file {
+            period_report::save_lines(path, &report, &lines)?;
+        }
+        out.line(&format!("{} to {}, in {}\n", report.from, report.to, report.time_zone))?;
+        let totals = lines.iter().filter(|line| line.kind != LineKind::Store).collect();
+        out.print(&WithTotals { report: &report, totals }, |_| table(&lines))?;
+        let without_cost: u64 = report.stores.iter().map(|store| store.items_without_cost).sum();
+        if without_cost > 0 {
+            let rows = quantity(without_cost, "row", "rows");
+            out.note(&format!(
+                "warning: the values leave out {rows} without a cost; see holdfast catalog put --cost"
+            ));
+        }
+        super::stock::warn_if_trimmed(out, report.ledger_starts_at.as_deref());
+        Ok(())
+    }
+}
+
+/// The columns are in the order of the sum, and a rare one appears only if a line has such a movement.
+fn table(lines: &[Line]) -> Table {
+    let cells = |line: &Line| {
+        let it = &line.figures;
+        let always = |amount: i64| money::decimal(amount, line.currency);
+        let if_any = |amount: i64| or_blank((amount != 0).then(|| always(amount)));
+        vec![
+            match line.kind {
+                LineKind::Store => or_blank(line.store_id.as_ref()),
+                LineKind::InTransit => "(in transit)".to_owned(),
+                LineKind::Total => "(total)".to_owned(),
+            },
+            line.currency.to_string(),
+            always(it.opening),
+            always(it.received),
+            if_any(it.returned),
+            if_any(it.transferred_in),
+            if_any(it.transferred_out),
+            always(it.sold),
+            always(it.lost),
+            if_any(it.found),
+            if_any(it.to_supplier),
+            if_any(it.corrected),
+            always(line.revaluation),
+            always(it.closing),
+            if_any(it.opening_stock),
+            if_any(it.transfer_cancelled),
+        ]
+    };
+    let titles = [
+        "opening",
+        "received",
+        "returned",
+        "transferred in",
+        "transferred out",
+        "sold",
+        "lost",
+        "found",
+        "to supplier",
+        "corrected",
+        "revaluation",
+        "closing",
+        "opening stock",
+        "cancelled transfers",
+    ];
+    numbers(sparse_table(&["store", "currency"], &titles, lines.iter().map(cells).collect()), 2)
+}
