@@ -188,6 +188,8 @@ pub struct TransferImportRequest {
     pub supplier: Option<String>,
     /// The reference of the lines that have none.
     pub reference: Option<String>,
+    /// When the goods of shipments or supplier returns left.
+    pub occurred_at: Option<String>,
     /// Add up the lines of one item in a document.
     pub sum_duplicates: bool,
     /// Leave out a line that repeats an earlier one.

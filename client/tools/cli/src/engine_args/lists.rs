@@ -3,8 +3,10 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use holdfast_engines::clock::past_time;
 use holdfast_engines::import::{ListOptions, StoreImport, TransferImport};
 use holdfast_files::columns::{ListArgs, TransferArgs};
+use holdfast_sdk::api::time::Timestamp;
 
 /// The arguments that both commands have.
 #[derive(Debug, Args)]
@@ -38,6 +40,9 @@ pub struct TransferFile {
     list: ListFile,
     #[command(flatten)]
     reading: TransferArgs,
+    /// When the goods of shipments or supplier returns left, in RFC 3339 format. They are then booked whatever the stock, and a later count absorbs them
+    #[arg(long, value_name = "TIME", value_parser = past_time)]
+    occurred_at: Option<Timestamp>,
 }
 
 impl From<ListFile> for ListOptions {
@@ -54,6 +59,6 @@ impl StoreFile {
 
 impl TransferFile {
     pub fn into_options(self) -> TransferImport {
-        TransferImport { list: self.list.into(), reading: self.reading }
+        TransferImport { list: self.list.into(), reading: self.reading, occurred_at: self.occurred_at }
     }
 }

@@ -28,6 +28,7 @@ const MOVING: &[K] = &[
     K::Transfer,
     K::Ship,
     K::ReceiveTransfer,
+    K::CloseTransfer,
     K::CancelTransfer,
     K::ShipRequest,
     K::Fulfil,

@@ -3,9 +3,11 @@
 use std::time::SystemTime;
 
 use clap::{Args, Subcommand, ValueEnum};
+use holdfast_engines::clock::past_time;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
 use holdfast_engines::output::{Output, tables};
+use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{
     NewShipment, RequestShipment, Transfer, TransferCancellation, TransferChange, TransferClosure,
     TransferDetails, TransferReceipt,
@@ -141,6 +143,9 @@ pub enum TransferCommand {
         reason: Reason,
         #[command(flatten)]
         guard: IfVersion,
+        /// When the units were found to be missing, in RFC 3339 format. It dates the loss from model version 10 on
+        #[arg(long, value_name = "TIME", value_parser = past_time)]
+        occurred_at: Option<Timestamp>,
     },
     /// Cancel a request, or a transfer of which nothing has been received
     Cancel {
@@ -356,9 +361,9 @@ impl TransferCommand {
                 body.if_version = guard.if_version;
                 client.receive_shipment(transfer, &body).await?
             }
-            Self::Close { transfer, reason, guard } => {
+            Self::Close { transfer, reason, guard, occurred_at } => {
                 let mut body = TransferClosure::new(reason);
-                body.if_version = guard.if_version;
+                (body.occurred_at, body.if_version) = (occurred_at, guard.if_version);
                 client.close_shipment(transfer, &body).await?
             }
             Self::Cancel { transfer, reason, guard, occurred } => {

@@ -10,7 +10,7 @@ use holdfast_files::columns::{
     HELD_BACK, KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers,
 };
 use holdfast_files::message::{Message, codes, listed};
-use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem};
 use holdfast_sdk::model::{
     Command, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
@@ -36,6 +36,8 @@ pub struct TransferImport {
     pub list: ListOptions,
     /// How to read the file.
     pub reading: TransferArgs,
+    /// When the goods left, if that was not now.
+    pub occurred_at: Option<Timestamp>,
 }
 
 impl TransferImport {
@@ -47,6 +49,12 @@ impl TransferImport {
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
         let kind = self.reading.kind;
+        if self.occurred_at.is_some() && matches!(kind, TransferKind::Requests | TransferKind::Deliveries) {
+            return Err(Failure::Usage(
+                "requests and expected deliveries move no goods; pass --occurred-at when you ship or receive them"
+                    .to_owned(),
+            ));
+        }
         if kind == TransferKind::Requests && !model_version::is_reached(client, VERSION_9).await? {
             return Err(Failure::Check(model_version::needed_by("a requested transfer", VERSION_9)));
         }
@@ -54,7 +62,7 @@ impl TransferImport {
         let list = read_transfers(&self.list.file, &self.reading, &mut known)?;
         let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.list.raw)?;
         let lines = join_lots(lines, self.reading.sum_duplicates, &mut report)?;
-        let lines = check(client, kind, lines, &mut report).await?;
+        let lines = check(client, kind, self.occurred_at, lines, &mut report).await?;
         let bar = out.progress(lines.len() as u64, "import");
         let aliases = known.aliases();
         let mut new_items = BTreeSet::new();
@@ -235,6 +243,7 @@ async fn find_booking(
 async fn check(
     client: &Client,
     kind: TransferKind,
+    occurred_at: Option<Timestamp>,
     lines: Vec<Line<TransferLine>>,
     report: &mut ListReport<'_>,
 ) -> Result<Vec<(Line<TransferLine>, Command)>, Failure> {
@@ -248,7 +257,7 @@ async fn check(
             let store = stated.from.iter().chain(&stated.to).find(|store| !stores.contains(store))?;
             Some(codes::unknown_store(store, known_stores::unknown(store, stores)))
         });
-        match unknown.map_or_else(|| command_of(kind, stated), Err) {
+        match unknown.map_or_else(|| command_of(kind, occurred_at, stated), Err) {
             Ok(command) => usable.push((line, command)),
             Err(reason) => report.reject(&line, &reason)?,
         }
@@ -267,7 +276,11 @@ fn id_of(line: &TransferLine) -> TransferId {
     })
 }
 
-fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, Message> {
+fn command_of(
+    kind: TransferKind,
+    occurred_at: Option<Timestamp>,
+    line: &TransferLine,
+) -> Result<Command, Message> {
     let Some(to) = &line.to else {
         let store = line.from.clone().ok_or_else(|| codes::missing_line_store("from"))?;
         let reason = Reason::new(line.supplier.as_ref().map_or(SUPPLIER_RETURN, Reference::as_str));
@@ -275,7 +288,7 @@ fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, Messag
             -line.qty.get().cast_signed(),
             reason.map_err(|error| codes::invalid_value(error.to_string()))?,
         );
-        (body.to_supplier, body.reference) = (true, line.reference.clone());
+        (body.to_supplier, body.reference, body.occurred_at) = (true, line.reference.clone(), occurred_at);
         return Ok(body.into_command(store, line.item.clone()));
     };
     if line.from.as_ref() == Some(to) {
@@ -287,6 +300,7 @@ fn command_of(kind: TransferKind, line: &TransferLine) -> Result<Command, Messag
     body.supplier = line.supplier.clone().filter(|_| kind == TransferKind::Deliveries);
     body.reference.clone_from(&line.reference);
     body.expected_at = line.expected_at.map(rfc3339);
+    body.occurred_at = occurred_at;
     body.requested = kind == TransferKind::Requests;
     body.into_command().map_err(codes::invalid_value)
 }
