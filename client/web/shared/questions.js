@@ -1,6 +1,6 @@
 // @ts-check
 // The three questions that a page asks before it saves a change of stock. Each is asked only when a mistake is nearly sure. Any other
-// doubt is left to the count list, because only the shelf can settle it.
+// doubt is left to the count list, because only the shelf can settle it. An entry for an earlier day is also checked against the counts.
 
 import { dateTime } from "./locale.js";
 import { text } from "./messages/messages-questions.js";
@@ -8,7 +8,8 @@ import { spellingKey } from "./spelling.js";
 
 /**
  * @typedef {{ seq: number, at: string, kind: string, qty: number, onHand: number, reference?: string | null, orderId?: string | null,
- *   transferId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, bookEntry?: boolean }} Movement
+ *   transferId?: string | null, receiptKind?: string | null, reversesSeq?: number | null, bookEntry?: boolean,
+ *   occurredAt?: string | null, alreadyCounted?: boolean }} Movement
  * @typedef {object} Entry A change that is about to be saved.
  * @property {"receipt" | "return" | "gain" | "loss" | "shipment" | "count"} kind
  * @property {number} qty The units that move, without a sign, or those that were counted.
@@ -16,6 +17,7 @@ import { spellingKey } from "./spelling.js";
  * @property {string[]} [transferIds] The announced lines that it receives. Their earlier parts have the same number, and are no repeats.
  * @property {number} [expected] The quantity that its document announces.
  * @property {boolean} [isBlind]
+ * @property {string} [occurredAt] Its time, if that was on an earlier day.
  * @typedef {{ history: Movement[], onHand: number, decimals?: number, amount: (qty: number) => string }} Row `history` is newest first.
  */
 
@@ -67,13 +69,35 @@ function sizeQuestion({ kind, qty, expected = 0, isBlind }, earlier, { onHand, a
   return kind === "count" && !isBlind && isFarAbove(Math.min(...levels), qty) ? text.farLess({ qty: amount(qty) }) : null;
 }
 
+/** @type {<M extends Movement>(history: M[]) => M[]} */
+export function withoutReversed(history) {
+  const reversed = new Set(history.map(({ reversesSeq }) => reversesSeq));
+  return history.filter(({ seq }) => !reversed.has(seq));
+}
+
+/** @param {Movement[]} history When its latest count was taken, or `-Infinity`. */
+export function lastCountMs(history) {
+  const counts = withoutReversed(history).filter(({ kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted);
+  return Math.max(...counts.map(({ occurredAt, at }) => Date.parse(occurredAt ?? at)));
+}
+
+/** @type {(entry: Entry, row: Row) => string | null} */
+function dateQuestion({ kind, qty, occurredAt }, { history, onHand, amount }) {
+  if (!occurredAt) return null;
+  const countedMs = lastCountMs(history);
+  if (countedMs >= Date.parse(occurredAt)) return text.countedSince({ when: dateTime(countedMs) });
+  if (new Date(countedMs).toDateString() === new Date(occurredAt).toDateString()) return text.countedThatDay({ when: dateTime(countedMs) });
+  // The cluster refuses no dated entry for lack of stock.
+  return kind === "loss" && qty > onHand ? text.belowZero({ qty: amount(onHand) }) : null;
+}
+
 /**
  * The sentence to confirm before `entry` is saved, if any: for the same note number again, the same entry within minutes, or a quantity
  * far outside the row's history.
  * @type {(entry: Entry, row: Row, now: number) => string | null}
  */
 export function stockQuestion(entry, row, now) {
-  const reversed = new Set(row.history.map(({ reversesSeq }) => reversesSeq));
-  const earlier = row.history.filter(({ seq }) => !reversed.has(seq));
-  return repeatQuestion(entry, earlier, row, now) ?? sizeQuestion(entry, earlier, row);
+  const earlier = withoutReversed(row.history);
+  const doubt = repeatQuestion(entry, earlier, row, now) ?? sizeQuestion(entry, earlier, row);
+  return [doubt, dateQuestion(entry, row)].filter(Boolean).join(" ") || null;
 }

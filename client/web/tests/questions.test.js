@@ -57,6 +57,20 @@ test("only a quantity far outside the row's history is queried", () => {
   assert.equal(ask({ kind: "count", qty: 22 }, bread, { onHand: 24_022 }), null);
 });
 
+test("an entry for an earlier day says what a count of that day or since makes of it", () => {
+  const occurredAt = new Date(2027, 0, 7, 12).toISOString();
+  const countAt = (date, hour, more) => ago(5, "COUNTED", 0, { occurredAt: new Date(2027, 0, date, hour).toISOString(), ...more });
+  const receipt = { kind: "receipt", qty: 6, occurredAt };
+  for (const count of [countAt(7, 12), countAt(8, 9), ago(5, "COUNTED", 0)]) assert.match(ask(receipt, [count]), /will not change/);
+  assert.match(ask(receipt, [countAt(7, 9)]), /earlier that day/);
+  const withdrawn = [ago(1, "REVERSED", 0, { reversesSeq: countAt(8, 9).seq }), countAt(8, 9)];
+  for (const history of [[countAt(6, 20)], [countAt(8, 9, { alreadyCounted: true })], withdrawn]) assert.equal(ask(receipt, history), null);
+  assert.match(ask({ ...receipt, reference: "DN-90" }, [countAt(8, 9), ...bread]), /already been received.*will not change/);
+  const loss = { kind: "loss", qty: 23, occurredAt };
+  assert.match(ask(loss, []), /only 22, so the stock will be below zero/);
+  assert.doesNotMatch(ask(loss, [countAt(8, 9)]), /below zero/);
+});
+
 test("a blind count's question says nothing about the books", () => {
   assert.equal(ask({ kind: "count", qty: 2222, isBlind: true }, bread), "You entered 2222. Check the digits.");
   assert.match(ask({ kind: "count", qty: 22 }, [], { onHand: 2222 }), /far less/);

@@ -14,6 +14,21 @@ export const text = messages({
     es: "Hace unos minutos ya se registró lo mismo: {qty} ({when}).",
     pt: "O mesmo lançamento foi salvo há poucos minutos: {qty} ({when}).",
   },
+  countedSince: {
+    en: "This item was counted later ({when}). That count already includes these goods, so the stock will not change.",
+    es: "Este artículo se contó después ({when}). Ese conteo ya incluye esta mercadería, así que el stock no cambiará.",
+    pt: "Este item foi contado depois ({when}). Essa contagem já inclui esta mercadoria, então o estoque não vai mudar.",
+  },
+  countedThatDay: {
+    en: "This item was counted earlier that day ({when}), so the stock will change. If the goods moved before the count, correct the time.",
+    es: "Este artículo se contó antes ese día ({when}), así que el stock cambiará. Si ocurrió antes del conteo, corrija la hora.",
+    pt: "Este item foi contado antes nesse dia ({when}), então o estoque vai mudar. Se ocorreu antes da contagem, corrija a hora.",
+  },
+  belowZero: {
+    en: "The records have only {qty}, so the stock will be below zero.",
+    es: "En los registros solo hay {qty}, así que el stock quedará en negativo.",
+    pt: "Nos registros há apenas {qty}, então o estoque ficará negativo.",
+  },
   farMore: {
     en: "{qty} is far more than is usual for this item.",
     es: "{qty} es mucho más de lo habitual para este artículo.",

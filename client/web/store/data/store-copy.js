@@ -31,6 +31,8 @@ export const PAIRING_VERSION = 9;
 export const STORE_RECORDS_VERSION = 9;
 /** The model version that added blind stocktakes. */
 export const BLIND_VERSION = 10;
+/** From this model version on, the units of a transfer that never arrive can be lost on an earlier day. */
+const DATED_SHORTFALLS_VERSION = 10;
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
 const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory", "counts"]);
@@ -101,6 +103,8 @@ export const hasShopFloorFeatures = () => copy.status.modelVersion >= SHOP_FLOOR
 export const isStreamed = () => copy.status.modelVersion >= STREAM_VERSION;
 
 export const pairsReports = () => copy.status.modelVersion >= PAIRING_VERSION;
+
+export const datesShortfalls = () => copy.status.modelVersion >= DATED_SHORTFALLS_VERSION;
 
 export const hasStoreRecords = () => copy.status.modelVersion >= STORE_RECORDS_VERSION;
 

@@ -90,8 +90,8 @@ export const unchanged = ({ version }) => (pairsReports() ? { ifVersion: version
 /** Lets the cluster pair a hand-over, a receipt or a return with the till's or the shop's report of it. */
 export const byStaff = () => (pairsReports() ? { reporter: "STAFF" } : {});
 
-/** Makes a command a fact of this moment, which is booked correctly however late it arrives. An older cluster cannot date commands. */
-export const dated = () => (hasShopFloorFeatures() ? { occurredAt: now() } : {});
+/** Makes a command a fact, by default of this moment, which is booked correctly however late it arrives. An older cluster cannot. */
+export const dated = (occurredAt = now()) => (hasShopFloorFeatures() ? { occurredAt } : {});
 
 /**
  * A store event of this moment, for a batch from model version 8 on.

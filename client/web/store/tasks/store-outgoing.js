@@ -12,6 +12,7 @@ import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { noteDateField } from "./store-note-date.js";
 import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
 import { blockWithout, blockedUnitsField, onHandAfter, supplierReturnFields } from "./store-tasks.js";
@@ -40,19 +41,20 @@ export function recordWaste(row, scanned) {
       maxBytes: MAX_WASTE_REASON_BYTES,
       ifEmpty: text.whyWaste(),
     });
+    const date = noteDateField();
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), reason: wasteReason(reason.read()), ...dated() }),
-      summary: text.wasted({ goods: units(qty.read(), itemId) }),
+      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), reason: wasteReason(reason.read()), ...dated(date.read()) }),
+      summary: date.mark(text.wasted({ goods: units(qty.read(), itemId) })),
       items: [itemId],
     });
     const ask = questionAbout(itemId);
     return {
-      body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, preview.element],
-      onInput: preview.update,
-      question: () => ask({ kind: "loss", qty: qty.read() }),
+      body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, preview.element, date.element],
+      onInput: date.withPreview(preview),
+      question: () => ask({ kind: "loss", qty: qty.read(), occurredAt: date.read() }),
       write,
-      saved: onHandAfter,
+      saved: async (/** @type {any} */ response) => (await date.saved(response)) || onHandAfter(response),
     };
   }
   openSheet({ title: text.wasteTitle(), subject: nameOf(itemId), submit: text.saveWaste(), isDestructive: true, form });
@@ -64,10 +66,11 @@ export function returnToSupplier(row, scanned) {
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const details = supplierReturnFields();
+    const date = noteDateField();
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), ...details.read(), ...dated() }),
-      summary: text.returnedToSupplier({ goods: units(qty.read(), itemId) }),
+      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), ...details.read(), ...dated(date.read()) }),
+      summary: date.mark(text.returnedToSupplier({ goods: units(qty.read(), itemId) })),
       items: [itemId],
     });
     const ask = questionAbout(itemId);
@@ -78,11 +81,12 @@ export function returnToSupplier(row, scanned) {
         qty.element,
         ...details.elements,
         preview.element,
+        date.element,
       ],
-      onInput: preview.update,
-      question: () => ask({ kind: "loss", qty: qty.read() }),
+      onInput: date.withPreview(preview),
+      question: () => ask({ kind: "loss", qty: qty.read(), occurredAt: date.read() }),
       write,
-      saved: onHandAfter,
+      saved: async (/** @type {any} */ response) => (await date.saved(response)) || onHandAfter(response),
     };
   }
   openSheet({ title: text.supplierTitle(), subject: nameOf(itemId), submit: text.saveSupplierReturn(), form });

@@ -13,7 +13,7 @@ import { onHandWithUnsent, unsentCommands } from "../data/store-unsent.js";
 /** @typedef {import("../../shared/questions.js").Movement} Movement */
 
 /** @type {Record<string, string>} */
-const UNSENT_KINDS = { receive: "RECEIVED", RETURN: "RECEIVED", adjust: "ADJUSTED", transfer: "TRANSFER_OUT" };
+const UNSENT_KINDS = { receive: "RECEIVED", RETURN: "RECEIVED", adjust: "ADJUSTED", transfer: "TRANSFER_OUT", count: "COUNTED" };
 
 /** @type {(item: string, onHand: number) => Movement[]} The movements that the waiting writes will book, newest first. */
 const unsentMovements = (item, onHand) =>

@@ -8,7 +8,7 @@ import { amount, times, totalAmount } from "../data/store-amounts.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { request } from "../data/store-connection.js";
-import { copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
+import { copy, datesShortfalls, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
 import { transfers } from "../data/store-records.js";
@@ -18,6 +18,7 @@ import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview, textField } from "./store-fields.js";
+import { noteDateField } from "./store-note-date.js";
 import { questionAbout } from "./store-questions.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
@@ -42,24 +43,25 @@ export const deliveryId = (transfer) =>
 /** @param {Transfer[]} lines */
 const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
 
-/** @type {(arrival: Arrival) => object} */
-const receipt = ({ line, paired, added }) => ({
+/** @type {(arrival: Arrival, occurredAt?: string) => object} */
+const receipt = ({ line, paired, added }, occurredAt) => ({
   op: "receiveTransfer",
   transferId: line.transferId,
   qty: paired + added,
   allowExcess: added > line.inTransit || undefined,
   ...conditions({ ifOpenQty: line.inTransit + othersOnly(line) }),
   ...byStaff(),
-  ...dated(),
+  ...dated(occurredAt),
 });
 
-/** @type {(transfer: Transfer, missing: number) => object} */
-const closure = ({ transferId, version }, missing) => ({
+/** @type {(transfer: Transfer, missing: number, occurredAt?: string) => object} */
+const closure = ({ transferId, version }, missing, occurredAt) => ({
   op: "closeTransfer",
   transferId,
   reason: REASONS.DID_NOT_ARRIVE,
   ...conditions({ ifOpenQty: missing }),
   ...unchanged({ version }),
+  occurredAt: datesShortfalls() ? occurredAt : undefined,
 });
 
 /**
@@ -98,8 +100,8 @@ export function readDamage(field, item, arrived, reason) {
   return qty > 0 ? { ...newBlock(item, qty, reason), qty, text: text.damaged({ qty: amount(qty, item) }) } : null;
 }
 
-/** @type {(arrival: Arrival, isClosed: boolean) => { commands: (object | false)[], after: Transfer }} */
-function bookArrival(arrival, isClosed) {
+/** @type {(arrival: Arrival, isClosed: boolean, occurredAt?: string) => { commands: (object | false)[], after: Transfer }} */
+function bookArrival(arrival, isClosed, occurredAt) {
   const { line, paired, added } = arrival;
   const qty = paired + added;
   const rest = Math.max(0, line.inTransit - added);
@@ -111,7 +113,10 @@ function bookArrival(arrival, isClosed) {
     version: undefined,
     ...(pairsReports() && withReport(line, qty)),
   };
-  return { commands: [qty > 0 && receipt(arrival), isClosed && rest > 0 && closure(qty > 0 ? after : line, rest)], after };
+  return {
+    commands: [qty > 0 && receipt(arrival, occurredAt), isClosed && rest > 0 && closure(qty > 0 ? after : line, rest, occurredAt)],
+    after,
+  };
 }
 
 /**
@@ -153,6 +158,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
+    const date = noteDateField(deliveryId(transfer));
     const ask = questionAbout(itemId);
     const excess = () => Math.max(0, (qty.peek() ?? expected) - same.peek()) - unitsInTransit(latest(lines));
     function onInput() {
@@ -168,7 +174,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       if (arrived === 0 && missing === 0) throw new InvalidInput(text.enterArrived(), qty.input);
       const damage = readDamage(damaged, itemId, arrived, REASONS.DAMAGED_ON_DELIVERY);
       const filled = allocate(latest(lines), arrived, known > 0)
-        .map((arrival) => bookArrival(arrival, missing > 0))
+        .map((arrival) => bookArrival(arrival, missing > 0, date.read()))
         .filter(({ commands }) => commands.some(Boolean));
       const remarks = [
         known > 0 && text.alreadyBooked(some(known)),
@@ -179,7 +185,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       return {
         ...batch(...filled.flatMap(({ commands }) => commands), damage?.command),
         effects: { transfers: filled.map(({ after }) => after), ...damage?.effects },
-        summary: [text.received({ goods: units(arrived, itemId) }), ...remarks].filter(Boolean).join(", "),
+        summary: date.mark([text.received({ goods: units(arrived, itemId) }), ...remarks].filter(Boolean).join(", ")),
         items: [itemId],
       };
     }
@@ -191,7 +197,9 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
         const change = text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
         return mayPair ? `${change} ${text.exceptReported()}` : change;
       }
-      return qty.read() > 0 ? ask({ kind: "receipt", qty: qty.read(), reference: transfer.reference, expected }) : null;
+      return qty.read() > 0
+        ? ask({ kind: "receipt", qty: qty.read(), reference: transfer.reference, expected, occurredAt: date.read() })
+        : null;
     }
     const blocked = lines.filter(({ fromBlockId }) => fromBlockId).length;
     const blockedNote = blocked > 0 && notice(blocked === lines.length ? text.arriveBlocked() : text.someArriveBlocked());
@@ -204,8 +212,9 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       close.element,
       excessNote,
       blocked < lines.length && damaged.element,
+      date.element,
     ];
-    return { body, onInput, question, write, savesOnNextItem, isCurrent: () => areCurrent(lines) };
+    return { body, onInput, question, write, savesOnNextItem, saved: date.saved, done: date.done, isCurrent: () => areCurrent(lines) };
   }
   openSheet({ title: text.receiveTitle(), subject: nameOf(itemId), submit: text.receive(), form });
 }
@@ -223,13 +232,16 @@ export function endDelivery(reference, lines, ending) {
       "rest",
       text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }),
     );
+    const isDatable = isReceived || (Boolean(lines[0].fromStoreId) && datesShortfalls());
+    const date = noteDateField(isDatable ? deliveryId(lines[0]) : undefined);
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
     const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
     const asks = new Map(lines.map((line, index) => [line, isReceived && questionAbout(line.itemId, index < MAX_HISTORIES)]));
     /** @param {Transfer} line */
     function questionOf(line) {
       const ask = asks.get(line);
-      const doubt = ask && ask({ kind: "receipt", qty: line.inTransit, reference: line.reference, expected: line.inTransit });
+      const qty = line.inTransit;
+      const doubt = ask && ask({ kind: "receipt", qty, reference: line.reference, expected: qty, occurredAt: date.read() });
       return doubt ? `${nameOf(line.itemId)}: ${doubt}` : null;
     }
     const question = () => chosen().map(questionOf).find(Boolean) ?? null;
@@ -243,11 +255,11 @@ export function endDelivery(reference, lines, ending) {
     function write() {
       if (chosen().length === 0) throw new InvalidInput(text.onlyShortLeft(), rest.input);
       const arrivals = chosen().flatMap((line) => allocate([line], isReceived ? line.inTransit : 0, false));
-      const ended = arrivals.map((arrival) => bookArrival(arrival, !isReceived));
+      const ended = arrivals.map((arrival) => bookArrival(arrival, !isReceived, date.read()));
       return {
         ...batch(...ended.flatMap(({ commands }) => commands)),
         effects: { transfers: ended.map(({ after }) => after) },
-        summary: (isReceived ? text.receivedAll : text.missingAll)({ reference, total: total() }),
+        summary: date.mark((isReceived ? text.receivedAll : text.missingAll)({ reference, total: total() })),
         items: chosen().map(({ itemId }) => itemId),
         isByLine: true,
       };
@@ -263,8 +275,10 @@ export function endDelivery(reference, lines, ending) {
       list,
       ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
+      isDatable && date.element,
     ];
-    return { body, onInput, question, write, isCurrent: async () => !haveChanged(lines) && areCurrent(lines) };
+    const isCurrent = async () => !haveChanged(lines) && areCurrent(lines);
+    return { body, onInput, question, write, isCurrent, saved: date.saved, done: date.done };
   }
   const title = isReceived ? text.receiveAll() : text.recordMissing();
   openSheet({ title, subject: text.delivery({ reference, sender: sender(lines[0]) }), submit: title, isDestructive: !isReceived, form });
@@ -284,6 +298,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
     const isTaken = announced.some((transfer) => transfer.reference === reference);
     const paper = textField({ name: "reference", label: text.deliveryNote(), value: isTaken ? undefined : reference });
     const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
+    const date = noteDateField();
     function write() {
       const damage = readDamage(damaged, itemId, qty.read(), REASONS.DAMAGED_ON_DELIVERY);
       const fact = {
@@ -294,7 +309,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
         qty: qty.read(),
         reference: paper.read() || undefined,
         eventId: randomId(),
-        occurredAt: now(),
+        occurredAt: date.read() ?? now(),
         ...byStaff(),
       };
       // Of two arrivals of a new item, the second must not create the row again.
@@ -302,13 +317,13 @@ export function receiveUnannounced(itemId, scanned, reference) {
       return {
         ...batch(isNew && { op: "createSku", storeId, itemId, available: 0 }, fact, damage?.command),
         effects: damage?.effects,
-        summary: [text.received({ goods: units(qty.read(), itemId) }), damage?.text].filter(Boolean).join(", "),
+        summary: date.mark([text.received({ goods: units(qty.read(), itemId) }), damage?.text].filter(Boolean).join(", ")),
         items: [itemId],
         hasOwnIds: !isNew,
       };
     }
     const ask = questionAbout(itemId);
-    const question = () => ask({ kind: "receipt", qty: qty.read(), reference: paper.read() });
+    const question = () => ask({ kind: "receipt", qty: qty.read(), reference: paper.read(), occurredAt: date.read() });
     return {
       body: [
         stopWarning(itemId),
@@ -318,8 +333,10 @@ export function receiveUnannounced(itemId, scanned, reference) {
         damaged.element,
         paper.element,
         preview.element,
+        date.element,
       ],
-      onInput: preview.update,
+      onInput: date.withPreview(preview),
+      saved: date.saved,
       question,
       write,
     };

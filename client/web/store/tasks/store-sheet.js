@@ -32,7 +32,7 @@ import { undoAction } from "./store-undo.js";
  * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
  * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
  *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
- * @property {(response: any) => string} [saved] Adds to the message that confirms the write.
+ * @property {(response: any) => string | Promise<string>} [saved] Adds to the message that confirms the write.
  * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
  * @property {() => void} [done] Runs once the write is saved or queued.
  * @property {() => void} [undone] Runs if the write is then refused, or the user presses Undo.
@@ -81,9 +81,9 @@ export function confirmWrite(write, ticket, { saved, undone }) {
     undone?.();
   }
   const message = notify(text.waiting({ summary }), "good", undo && onUndo);
-  ticket.outcome.then((result) => {
+  ticket.outcome.then(async (result) => {
     if (result.state === "saved")
-      message.textContent = text.saved({ summary, remark: result.conflict ?? saved?.(result.response) ?? "" }).trim();
+      message.textContent = text.saved({ summary, remark: result.conflict ?? (await saved?.(result.response)) ?? "" }).trim();
     else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
     if (result.state === "refused") undone?.();
   });
@@ -173,7 +173,7 @@ class SheetDialog {
     form.onInput?.();
     this.submit.disabled = false;
     this.say("", "wait");
-    const first = [...this.fields.querySelectorAll("input")].find(({ type }) => type !== "radio");
+    const first = [...this.fields.querySelectorAll("input")].find(({ type }) => !["radio", "date", "time"].includes(type));
     // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
     if (first && !this.#burst.text && (first.value === "" || !matchMedia("(pointer: coarse)").matches)) first.focus();
     for (const code of this.#nextScans.splice(0)) this.scan(code);

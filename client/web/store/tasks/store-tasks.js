@@ -15,6 +15,7 @@ import { batch, conditions, dated, randomId, recordId } from "../data/store-writ
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { noteDateField } from "./store-note-date.js";
 import { withScan } from "./store-quantity.js";
 import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
@@ -176,6 +177,7 @@ export function endBlock(block, line, ending) {
   function form() {
     const qty = blockedUnitsField(block, line);
     const details = ending === "supplier" ? supplierReturnFields(reasonText(block.reason)) : null;
+    const date = noteDateField();
     const onHand = copy.rows.get(itemId)?.onHand ?? reserved;
     const preview = stockPreview(itemId, onHand, () => -(qty.peek() ?? 0));
     function write() {
@@ -186,17 +188,18 @@ export function endBlock(block, line, ending) {
           lines: [{ storeId, itemId, qty: qty.read() }],
           ...conditions({ ifOpenQty: reserved }),
           ...details?.read(),
-          ...(isLeaving ? dated() : {}),
+          ...(isLeaving ? dated(date.read()) : {}),
         }),
         effects: { blocks: [blockWithout(block, line, qty.read())] },
-        summary: done({ goods: units(qty.read(), itemId) }),
+        summary: date.mark(done({ goods: units(qty.read(), itemId) })),
         items: [itemId],
       };
     }
     const isCurrent = () => hasOpenUnits(`/holds/${block.holdId}`, [line]);
     return {
-      body: [h("p", {}, intro), qty.element, ...(details?.elements ?? []), isLeaving && preview.element],
-      onInput: preview.update,
+      body: [h("p", {}, intro), qty.element, ...(details?.elements ?? []), isLeaving && preview.element, isLeaving && date.element],
+      onInput: date.withPreview(preview),
+      saved: date.saved,
       write,
       isCurrent,
     };

@@ -2,6 +2,8 @@
 
 mod compatibility;
 mod dashboard;
+mod note_date;
 mod office;
 mod scanner;
+mod screen_guard;
 mod security;

@@ -2,10 +2,12 @@
 // The two kinds of lists that can be uploaded. Their fields are the options of `holdfast store import` and `holdfast transfer import`.
 
 import { h } from "../../../shared/elements.js";
+import { text as noteDates } from "../../../shared/messages/messages-note-date.js";
 import { chainStores } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
+import { noteDateField } from "../stock/note-date-field.js";
 import { columnChoices, decimalMarkInput, duplicateOptions, selectionOptions, separatorInput } from "./upload-options.js";
 
 /**
@@ -95,7 +97,9 @@ async function transfers() {
   );
   const [fromField, toField] = [field(text.field_from(), from.element), field(text.field_to(), to.element)];
   const supplierField = field(text.field_supplier(), supplier);
+  const date = noteDateField(noteDates.fileHint());
   function showFields() {
+    date.element.hidden = !["shipments", "supplier-returns"].includes(kind.value);
     fromField.hidden = kind.value === "deliveries";
     toField.hidden = kind.value === "supplier-returns";
     supplierField.hidden = !fromField.hidden && !toField.hidden;
@@ -108,7 +112,7 @@ async function transfers() {
     title: text.uploadGoods(),
     fileHint: text.goodsFileHint(),
     caveat: text.stockIsNotChecked(),
-    elements: [field(text.linesAre(), kind), defaults, hint(text.defaultsHint()), reading.element],
+    elements: [field(text.linesAre(), kind), defaults, hint(text.defaultsHint()), date.element, reading.element],
     read: async () => ({
       ...reading.read(),
       as: kind.value,
@@ -116,6 +120,7 @@ async function transfers() {
       to: !toField.hidden && (await to.read()),
       supplier: !supplierField.hidden && optional(supplier),
       reference: optional(reference),
+      "occurred-at": !date.element.hidden && date.read(),
       "decimal-mark": decimalMark.value,
       "whole-numbers": whole.checked,
       ...duplicates.read(),

@@ -14,6 +14,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { marked } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
+import { noteDateField } from "../stock/note-date-field.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Transfer} Transfer */
 /** @typedef {Transfer & { field: ReturnType<typeof quantityInput> }} Line */
@@ -39,17 +40,20 @@ async function openShip(requests) {
     quantityColumn(text.requested(), (/** @type {Line} */ { qty }) => qty),
     { title: text.shipped(), show: (/** @type {Line} */ { field }) => field.element },
   ]);
+  const date = noteDateField();
   openDialog(text.ship(), {
     content: [
       h("p", {}, text.shipExplained({ store: storeName(requests[0].fromStoreId) })),
       tableFrame(common.items(), head, h("tbody", {}, lines.map(row))),
+      date.element,
     ],
     submit: text.ship(),
     async act({ key }) {
-      const commands = lines.map(shipment);
-      await write(key, "POST", "/batch", { atomic: true, commands });
+      const commands = lines.map((line) => ({ ...shipment(line), occurredAt: date.read() }));
+      const response = await write(key, "POST", "/batch", { atomic: true, commands });
       const count = commands.filter(({ qty }) => qty > 0).length;
-      return { message: count > 0 ? text.linesShipped({ count }) : text.requestCancelled() };
+      if (count === 0) return { message: text.requestCancelled() };
+      return { message: await date.confirm(text.linesShipped({ count }), requests[0].fromStoreId, response) };
     },
   });
 }

@@ -14,6 +14,7 @@ import { InputError, field, input, optional, quantityInput, storeInput } from ".
 import { openDialog, writeForm } from "../../parts/forms.js";
 import { card, hint, page } from "../../parts/layout.js";
 import { entryQuestions } from "../stock/entry-questions.js";
+import { noteDateField } from "../stock/note-date-field.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
 
 /** An adjustment needs a reason. The cluster begins that of every return with this phrase. */
@@ -42,16 +43,20 @@ export async function supplierReturnScreen({ query }) {
   const first = query.get("item") && (await identify(query.get("item") ?? ""));
   if (first) lines.addScan(first.entry, 1);
   const questions = entryQuestions();
+  const date = noteDateField();
 
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act({ key }) {
     const [storeId, wanted] = [await store.read(), lines.read()];
-    await checkOnce({ key }, () => questions.check(wanted.map((line) => ({ ...line, storeId, kind: "loss" }))));
+    const occurredAt = date.read();
+    await checkOnce({ key }, () => questions.check(wanted.map((line) => ({ ...line, storeId, kind: "loss", occurredAt }))));
     const shared = { op: "adjust", storeId, toSupplier: true, reason: optional(reason) ?? DEFAULT_REASON, reference: optional(reference) };
-    const commands = wanted.map(({ itemId, qty }) => ({ ...shared, itemId, delta: -qty }));
-    await write(key, "POST", "/batch", { atomic: true, commands }).catch((error) => Promise.reject(withItemNames(error, wanted)));
+    const commands = wanted.map(({ itemId, qty }) => ({ ...shared, itemId, delta: -qty, occurredAt }));
+    const response = await write(key, "POST", "/batch", { atomic: true, commands }).catch((error) =>
+      Promise.reject(withItemNames(error, wanted)),
+    );
     return {
-      message: text.returnBooked({ count: wanted.length }),
+      message: await date.confirm(text.returnBooked({ count: wanted.length }), storeId, response),
       url: url("/movements", { store: storeId, reference: shared.reference }),
     };
   }
@@ -63,7 +68,11 @@ export async function supplierReturnScreen({ query }) {
     field(common.reasonOptional(), reason),
   );
   header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
-  const content = [card(common.details(), hint(text.returnExplained()), header), card(common.items(), lines.elements), questions.element];
+  const content = [
+    card(common.details(), hint(text.returnExplained()), header, date.element),
+    card(common.items(), lines.elements),
+    questions.element,
+  ];
   return page(
     text.returnToSupplier(),
     { back: ["/supplier-orders", common.supplierOrders()] },
@@ -78,21 +87,24 @@ export async function supplierReturnScreen({ query }) {
 export function openBlockReturn({ holdId, reason }, line) {
   const [qty, reference] = [quantityInput(line.itemId, line.qty, common.quantity()), input("reference", { maxlength: 120 })];
   const questions = entryQuestions();
+  const date = noteDateField();
   openDialog(text.returnToSupplier(), {
     content: [
       h("p", {}, text.blockReturnExplained()),
       field(common.quantity(), qty.element),
       field(text.referenceOptional(), reference),
+      date.element,
       questions.element,
     ],
     submit: text.bookReturn(),
     async act({ key }) {
       if (qty.read() > line.qty) throw new InputError(text.moreThanBlocked({ amount: amount(line.qty, line.itemId) }), qty.control);
       const lines = [{ ...line, qty: qty.read() }];
-      await checkOnce({ key }, () => questions.check([{ ...lines[0], kind: "loss" }]));
+      const occurredAt = date.read();
+      await checkOnce({ key }, () => questions.check([{ ...lines[0], kind: "loss", occurredAt }]));
       const command = { op: "writeOff", holdId, lines, ifOpenQty: line.qty, toSupplier: true, reason, reference: optional(reference) };
-      await write(key, "POST", "/batch", { atomic: true, commands: [command] });
-      return { message: text.returnBooked({ count: 1 }) };
+      const response = await write(key, "POST", "/batch", { atomic: true, commands: [{ ...command, occurredAt }] });
+      return { message: await date.confirm(text.returnBooked({ count: 1 }), line.storeId, response) };
     },
   });
 }

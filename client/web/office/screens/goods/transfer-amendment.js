@@ -69,7 +69,7 @@ export async function amendmentScreen({ ids: [transferId] }) {
     const changedItems = [...wanted.keys()].filter((_, position) => changes[position].length > 0);
     const defaults = { requested: isRequest || undefined, expectedAt: dueAt(lines) };
     const commands = changes.flat().map((command) => (command.op === "transfer" ? { ...defaults, ...command } : command));
-    const sent = await (date.value === date.defaultValue
+    const { commands: sent } = await (date.value === date.defaultValue
       ? save(attempt, commands, changedItems)
       : save(attempt, redated(commands, lines, endOfDay(date) ?? null)));
     // The line in the address may have been replaced.

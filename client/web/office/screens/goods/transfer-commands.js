@@ -13,8 +13,9 @@ import { isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js
 /** @type {(op: string, line: Transfer, fields?: object) => Command} */
 export const commandOn = (op, { transferId, version }, fields = {}) => ({ op, transferId, ifVersion: version ?? undefined, ...fields });
 
-/** @param {Transfer} line */
-export const closure = (line) => commandOn("closeTransfer", line, { ifOpenQty: line.inTransit, reason: REASONS.DID_NOT_ARRIVE });
+/** @type {(line: Transfer, occurredAt?: string) => Command} */
+export const closure = (line, occurredAt) =>
+  commandOn("closeTransfer", line, { ifOpenQty: line.inTransit, reason: REASONS.DID_NOT_ARRIVE, occurredAt });
 
 /**
  * A line between stores has a fixed quantity, so it is amended by cancelling it and creating another.
@@ -76,20 +77,21 @@ export function redated(commands, lines, expectedAt) {
 const reportedOnlyByOthers = ({ reported }) => Math.max(0, Math.max(reported?.TILL ?? 0, reported?.SYSTEM ?? 0) - (reported?.STAFF ?? 0));
 
 /**
- * Books `arrived` further units. The oldest line fills first, and the last takes any excess.
- * @type {(row: ItemRow, arrived: number, options: { closesRest: boolean, reporter?: "STAFF" }) => Command[]}
+ * Books `arrived` further units. The oldest line fills first, and the last takes any excess. `closedAt` dates the loss of the rest.
+ * @type {(row: ItemRow, arrived: number, options: { closesRest: boolean, reporter?: "STAFF", occurredAt?: string,
+ *   closedAt?: string }) => Command[]}
  */
-export function receipt(row, arrived, { closesRest, reporter }) {
+export function receipt(row, arrived, { closesRest, reporter, occurredAt, closedAt }) {
   const open = row.lines.filter(isOnItsWay);
   let left = arrived;
   return open.flatMap((line) => {
     const added = line === open.at(-1) ? left : Math.min(left, line.inTransit);
     left -= added;
-    if (added === 0) return closesRest ? [closure(line)] : [];
+    if (added === 0) return closesRest ? [closure(line, closedAt)] : [];
     const paired = reportedOnlyByOthers(line);
     const rest = line.inTransit - added;
-    const fields = { qty: paired + added, ifOpenQty: paired + line.inTransit, allowExcess: rest < 0 || undefined, reporter };
-    const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined })] : [];
+    const fields = { qty: paired + added, ifOpenQty: paired + line.inTransit, allowExcess: rest < 0 || undefined, reporter, occurredAt };
+    const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined }, closedAt)] : [];
     return [commandOn("receiveTransfer", line, fields), ...closing];
   });
 }

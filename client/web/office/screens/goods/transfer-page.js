@@ -8,7 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { storeName } from "../../data/stores.js";
-import { may, sees } from "../../data/viewer.js";
+import { hasVersion10, may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
@@ -18,37 +18,41 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { action, actionLink, banner, card, facts, page } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
+import { noteDateField } from "../stock/note-date-field.js";
 import { requestActions } from "./request-forms.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
 import { closure, commandOn, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js";
 import { currentSection, senderOf, statusOf, titleOf } from "./transfer-labels.js";
 import { printedNote } from "./transfer-note.js";
-import { documentUrl, documentWriter, readDocument } from "./transfer-records.js";
+import { documentUrl, documentWriter, readArrivals, readDocument } from "./transfer-records.js";
 
 /** @typedef {import("./transfer-document.js").TransferDocument} TransferDocument */
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
 
 /**
- * A button that ends lines after a confirmation.
+ * A button that ends lines after a confirmation. Closing those of a transfer is a loss, which can be dated.
  * @param {TransferDocument} shipment
  * @param {{ name: string, label: string, explanation: string, commands: import("./transfer-commands.js").Command[], items?: string[],
  *   message: string }} ending
  */
 function endingAction(shipment, { name, label, explanation, commands, items, message }) {
   const save = documentWriter(shipment);
-  return dialogAction(name, label, () =>
+  const isDatable = hasVersion10() && Boolean(shipment.header.fromStoreId) && commands.every(({ op }) => op === "closeTransfer");
+  return dialogAction(name, label, () => {
+    const date = noteDateField();
     openDialog(label, {
-      content: [h("p", {}, explanation)],
+      content: [h("p", {}, explanation), isDatable && date.element],
       submit: label,
       dismiss: text.goBack(),
       isDangerous: true,
       async act(attempt) {
-        await save(attempt, commands, items);
-        return { message };
+        const dated = commands.map((command) => ({ ...command, occurredAt: date.read() }));
+        const { response } = await save(attempt, dated, items);
+        return { message: await date.confirm(message, shipment.header.toStoreId, response) };
       },
-    }),
-  );
+    });
+  });
 }
 
 /** @param {TransferDocument} shipment */
@@ -71,7 +75,7 @@ function closeAction(shipment) {
     name: "close-rest",
     label: text.closeRest(),
     explanation: `${text.linesOpen({ count: shipment.rows.filter(({ inTransit }) => inTransit > 0).length })} ${explain()}`,
-    commands: shipment.lines.filter(isOnItsWay).map(closure),
+    commands: shipment.lines.filter(isOnItsWay).map((line) => closure(line)),
     message: text.restClosed(),
   });
 }
@@ -82,7 +86,7 @@ const closeRowAction = (shipment, { itemId, inTransit, lines }) =>
     name: "close-short",
     label: goods.closeShort(),
     explanation: `${nameOf(itemId)}. ${goods.closeExplained({ amount: amount(inTransit, itemId) })}`,
-    commands: lines.filter(isOnItsWay).map(closure),
+    commands: lines.filter(isOnItsWay).map((line) => closure(line)),
     items: [itemId],
     message: goods.lineEnded(),
   });
@@ -130,11 +134,12 @@ function quantityCell({ itemId, qty, lines }) {
   return [amount(qty, itemId), below(requested !== qty && goods.ofRequested({ amount: amount(requested, itemId) }))];
 }
 
-/** @param {ItemRow} row */
-function receivedCell({ itemId, received, lines }) {
+/** @type {(row: ItemRow, times?: string[]) => import("../../../shared/components.js").Child[]} */
+function receivedCell({ itemId, received, lines }, times = []) {
+  const days = [...new Set(times.map(day))].join(", ");
   const excess = totalOf(lines, (line) => line.excess ?? 0);
   const reports = lines.filter(({ reported }) => reported?.TILL || reported?.SYSTEM).map((line) => below(reportedText(line, amount)));
-  return [amount(received, itemId), below(excess > 0 && text.excess({ amount: amount(excess, itemId) })), ...reports];
+  return [amount(received, itemId), below(days), below(excess > 0 && text.excess({ amount: amount(excess, itemId) })), ...reports];
 }
 
 /** @param {{ expectedAt?: string | null }} line */
@@ -144,8 +149,8 @@ const dueDay = ({ expectedAt }) => (expectedAt ? day(expectedAt) : "–");
 const dueDays = ({ itemId, lines }) =>
   lines.filter(isOpen).map((line) => h("div", {}, `${dueDay(line)}: ${amount(line.qty - line.received, itemId)}`));
 
-/** @type {(shipment: TransferDocument) => (import("../../parts/table.js").Column<ItemRow> | false)[]} */
-function columnsOf(shipment) {
+/** @type {(shipment: TransferDocument, arrivals: Map<string, string[]>) => (import("../../parts/table.js").Column<ItemRow> | false)[]} */
+function columnsOf(shipment, arrivals) {
   const { header, lines, rows } = shipment;
   const mayClose = lines.some(isOnItsWay) && may.floor(header.toStoreId);
   return [
@@ -154,7 +159,10 @@ function columnsOf(shipment) {
       () => header.toStoreId,
     ),
     { ...quantityColumn(common.quantity(), (/** @type {ItemRow} */ { qty }) => qty), show: quantityCell },
-    { ...quantityColumn(goods.received(), (/** @type {ItemRow} */ { received }) => received), show: receivedCell },
+    {
+      ...quantityColumn(goods.received(), (/** @type {ItemRow} */ { received }) => received),
+      show: (row) => receivedCell(row, arrivals.get(row.itemId)),
+    },
     quantityColumn(goods.onTheWay(), ({ inTransit }) => inTransit),
     rows.some(({ shortfall }) => shortfall > 0) && quantityColumn(goods.shortfall(), ({ shortfall }) => shortfall),
     new Set(lines.filter(isOpen).map(dueDay)).size > 1 && { title: goods.expected(), show: dueDays },
@@ -169,6 +177,7 @@ export async function transferScreen({ ids: [transferId] }) {
   const shipment = await readDocument(transferId);
   const { header, lines, rows } = shipment;
   const { fromStoreId, toStoreId, reference } = header;
+  const columns = columnsOf(shipment, await readArrivals(shipment));
   const expectedAt = dueAt(lines);
   const store = fromStoreId && sees(fromStoreId) ? fromStoreId : toStoreId;
   const details = facts([
@@ -191,7 +200,7 @@ export async function transferScreen({ ids: [transferId] }) {
       reference &&
       banner("warn", text.tooLong(), actionLink(url(currentSection()[0], { reference }), goods.allLinesOf({ reference }))),
     card(common.details(), details),
-    await listCard({ name: "document-lines", title: common.items(), source: rows, columns: columnsOf(shipment), pageSize: rows.length }),
+    await listCard({ name: "document-lines", title: common.items(), source: rows, columns, pageSize: rows.length }),
     may.floor() && h("div", { class: "o-actions" }, next),
     printedNote(shipment),
   );

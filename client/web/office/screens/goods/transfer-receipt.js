@@ -9,7 +9,7 @@ import { RequestError } from "../../../shared/transport.js";
 import { amount, decimalsOf, nameOf } from "../../data/catalog.js";
 import { isStale } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -20,6 +20,7 @@ import { marked } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
 import { entryQuestions } from "../stock/entry-questions.js";
+import { noteDateField } from "../stock/note-date-field.js";
 import { receipt } from "./transfer-commands.js";
 import { fingerprint, isOnItsWay } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
@@ -31,7 +32,9 @@ import { documentUrl, documentWriter, readDocument } from "./transfer-records.js
 /** The confirmation of an excess names this many items. */
 const MOST_NAMED = 5;
 
-/** @type {{ transferId: string, entries: Entry[] } | null} A receipt that a colleague's overtook, so that its figures are not lost. */
+/** @typedef {ReturnType<typeof noteDateField>} DateField */
+
+/** @type {{ transferId: string, entries: Entry[], date: DateField } | null} A receipt that a colleague's overtook. */
 let refused = null;
 
 /** @type {(row: ItemRow, earlier?: Entry[]) => Entry} */
@@ -97,8 +100,11 @@ function entryTable(entries) {
   return table;
 }
 
-/** @type {(shipment: import("./transfer-document.js").TransferDocument, transferId: string, entries: Entry[]) => HTMLElement} */
-function receiptForm(shipment, transferId, entries) {
+/**
+ * @type {(shipment: import("./transfer-document.js").TransferDocument, transferId: string, entries: Entry[], date: DateField) =>
+ *   HTMLElement}
+ */
+function receiptForm(shipment, transferId, entries, date) {
   const { fromStoreId, toStoreId, reference } = shipment.header;
   const closing = checkbox("close");
   const closingChoice = choice(
@@ -133,6 +139,7 @@ function receiptForm(shipment, transferId, entries) {
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act(attempt) {
     const closesRest = closing.checked;
+    const occurredAt = date.read();
     const changed = entries.map(readEntry).filter(({ arrived }) => arrived > 0 || closesRest);
     if (changed.length === 0) throw new InputError(text.nothingArrived(), entries[0].arrived.control);
     if (!confirmation.checked && changed.some(({ arrived, inTransit }) => arrived > inTransit))
@@ -146,11 +153,14 @@ function receiptForm(shipment, transferId, entries) {
         kind: "receipt",
         qty: arrived,
         reference,
+        occurredAt,
         expected: inTransit,
         transferIds: lines.map((line) => line.transferId),
       }));
     await checkOnce(attempt, () => questions.check(arriving));
-    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, reporter: hasVersion9() ? "STAFF" : undefined }));
+    const reporter = hasVersion9() ? "STAFF" : undefined;
+    const closedAt = hasVersion10() ? occurredAt : undefined;
+    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, reporter, occurredAt, closedAt }));
     const blocks = changed
       .filter(({ damaged }) => damaged > 0)
       .map(({ itemId, damaged }) => ({
@@ -160,19 +170,14 @@ function receiptForm(shipment, transferId, entries) {
         reference,
         lines: [{ storeId: toStoreId, itemId, qty: damaged }],
       }));
-    try {
-      await save(
-        attempt,
-        [...receipts, ...blocks],
-        changed.map(({ itemId }) => itemId),
-      );
-    } catch (error) {
-      if (isStale(error)) refused = { transferId, entries };
+    const items = changed.map(({ itemId }) => itemId);
+    const { response } = await save(attempt, [...receipts, ...blocks], items).catch((error) => {
+      if (isStale(error)) refused = { transferId, entries, date };
       throw error;
-    }
+    });
     const count = arriving.length;
     const messages = [count > 0 ? text.linesReceived({ count }) : text.restClosed(), blocks.length > 0 && text.damagedBlocked()];
-    return { message: messages.filter(Boolean).join(" "), url: documentUrl(transferId) };
+    return { message: await date.confirm(messages.filter(Boolean).join(" "), toStoreId, response), url: documentUrl(transferId) };
   }
   const shortcuts = h(
     "div",
@@ -181,7 +186,7 @@ function receiptForm(shipment, transferId, entries) {
     action("none-arrived", text.fillZero(), () => fill(() => 0)),
   );
   const content = [
-    card(common.items(), hint(text.receiveExplained()), shortcuts, entryTable(entries), excessChoice, closingChoice),
+    card(common.items(), hint(text.receiveExplained()), date.element, shortcuts, entryTable(entries), excessChoice, closingChoice),
     questions.element,
   ];
   return writeForm({ content, submit: text.bookReceipt(), act });
@@ -192,12 +197,14 @@ export async function receiptScreen({ ids: [transferId] }) {
   const shipment = await readDocument(transferId);
   if (!may.floor(shipment.header.toStoreId)) throw new RequestError(403, { code: "forbidden" });
   const earlier = refused?.transferId === transferId ? refused.entries : undefined;
+  const date = noteDateField();
+  if (refused && earlier) date.copyFrom(refused.date.inputs);
   refused = null;
   const entries = shipment.rows.filter(({ inTransit }) => inTransit > 0).map((row) => newEntry(row, earlier));
   return page(
     `${text.receive()}: ${titleOf(shipment)}`,
     { back: [documentUrl(transferId), titleOf(shipment)], detail: routeOf(shipment.header) },
     earlier && entries.length > 0 && banner("warn", text.receivedMeanwhile()),
-    entries.length > 0 ? receiptForm(shipment, transferId, entries) : banner("warn", text.nothingToReceive()),
+    entries.length > 0 ? receiptForm(shipment, transferId, entries, date) : banner("warn", text.nothingToReceive()),
   );
 }

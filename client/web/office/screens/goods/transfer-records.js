@@ -2,6 +2,7 @@
 // Reads the lines of a transfer or a delivery from the cluster, and writes changes to them.
 
 import { newUuid } from "../../../shared/ids.js";
+import { withoutReversed } from "../../../shared/questions.js";
 import { RequestError } from "../../../shared/transport.js";
 import { loadItems } from "../../data/catalog.js";
 import { at, find, request, write } from "../../data/client.js";
@@ -10,6 +11,7 @@ import { listOf, readAll } from "../../data/sources.js";
 import { hasVersion9, sees } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError } from "../../parts/fields.js";
+import { readHistory } from "../stock/entry-questions.js";
 import { documentKey, documentOf, fingerprint, lineId } from "./transfer-document.js";
 
 /**
@@ -23,6 +25,8 @@ import { documentKey, documentOf, fingerprint, lineId } from "./transfer-documen
 const MAX_DOCUMENT_LINES = 3000;
 /** A browser opens this many connections to one server. */
 const CONCURRENT_READS = 6;
+/** Each takes a request, and the lines of one note share their date. */
+const MAX_DATED_ITEMS = 24;
 
 /** @param {string} transferId Any line's id leads to its document. */
 export const documentUrl = (transferId) => at`/transfers/${transferId}`;
@@ -73,6 +77,24 @@ export async function readDocument(transferId) {
   return { ...documentOf(lines), isTooLong };
 }
 
+/**
+ * When each item's goods arrived, oldest first. A transfer stores no dates, so they come from the latest movements of the first items.
+ * @type {(shipment: TransferDocument) => Promise<Map<string, string[]>>}
+ */
+export async function readArrivals({ header: { toStoreId }, rows }) {
+  const unread = sees(toStoreId) ? rows.filter(({ received }) => received > 0).slice(0, MAX_DATED_ITEMS) : [];
+  const arrivals = new Map();
+  /** @param {import("./transfer-document.js").ItemRow} row */
+  async function read({ itemId, lines }) {
+    const history = await readHistory({ storeId: toStoreId, itemId });
+    const own = withoutReversed(history).filter(({ transferId }) => lines.some((line) => line.transferId === transferId));
+    const receipts = own.filter(({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN");
+    arrivals.set(itemId, receipts.map((it) => it.occurredAt ?? it.at).sort());
+  }
+  while (unread.length > 0) await Promise.all(unread.splice(0, CONCURRENT_READS).map(read));
+  return arrivals;
+}
+
 /** @type {(header: Header) => Promise<Transfer[]>} The first line of each revision. Their number is the next revision. */
 export async function readRevisions(header) {
   const firstLines = [];
@@ -99,9 +121,10 @@ export const isRevisionTaken = (error) =>
 
 /**
  * Returns the function with which one form changes `shown`: wholly or not at all, and only if the `items`, or else all, are as shown.
- * It resolves to the commands as they were sent.
+ * It resolves to the commands as they were sent, and the response.
  * @param {TransferDocument} shown
- * @returns {(attempt: import("../../parts/forms.js").Attempt, commands: Command[], items?: string[]) => Promise<Command[]>}
+ * @returns {(attempt: import("../../parts/forms.js").Attempt, commands: Command[], items?: string[]) =>
+ *   Promise<{ commands: Command[], response: any }>}
  */
 export function documentWriter(shown) {
   /** @type {{ key: string, commands: Command[] } | undefined} A retry repeats this, because it may find its own change. */
@@ -118,10 +141,9 @@ export function documentWriter(shown) {
       sent = { key, commands: withHeader(commands, shown.header, revisions.length) };
     }
     try {
-      await write(key, "POST", "/batch", { atomic: true, commands: sent.commands });
+      return { commands: sent.commands, response: await write(key, "POST", "/batch", { atomic: true, commands: sent.commands }) };
     } catch (error) {
       throw isRevisionTaken(error) ? staleError() : error;
     }
-    return sent.commands;
   };
 }

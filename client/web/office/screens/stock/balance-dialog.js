@@ -4,6 +4,7 @@
 import { userText } from "../../../shared/components.js";
 import { LARGE_VALUE_MINOR } from "../../../shared/differences.js";
 import { h } from "../../../shared/elements.js";
+import { lastCountMs } from "../../../shared/questions.js";
 import { amount, decimalsOf, entryOf, nameOf, signed } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
@@ -15,7 +16,8 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { facts, hint } from "../../parts/layout.js";
-import { entryQuestions } from "./entry-questions.js";
+import { entryQuestions, readHistory } from "./entry-questions.js";
+import { noteDateField } from "./note-date-field.js";
 import { oncePerAttempt, typedConfirmation } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -25,12 +27,14 @@ import { oncePerAttempt, typedConfirmation } from "./stock-fields.js";
  * @typedef {object} Change
  * @property {string} title
  * @property {import("../../parts/forms.js").Form["content"]} content
- * @property {(row: Row) => Effect} effect The row's new values. It throws `InputError` while the fields do not allow any.
+ * @property {(row: Row, isCounted: boolean) => Effect} effect The row's new values. It throws `InputError` while the fields do not allow
+ *   any. With `isCounted`, a later count includes the change, so on hand does not limit it.
  * @property {(row: Row, attempt: import("../../parts/forms.js").Attempt) => object} command
  * @property {(keyof Row)[]} guarded If one of these changes meanwhile, somebody else may have done the same job. No sale changes them.
  * @property {string} done
  * @property {boolean} [isCorrection] Whether it books a loss or a gain, whose value at cost may need a confirmation.
  * @property {(row: Row) => import("../../../shared/questions.js").Entry} [entry] The change of on hand, if it makes one.
+ * @property {boolean} [isDatable] Whether the goods may have moved on an earlier day.
  * @property {boolean} [isDangerous]
  */
 
@@ -86,12 +90,25 @@ export function openBalanceDialog(opened, change) {
   const preview = h("div", { class: "o-card", role: "status", "data-preview": true });
   const confirmation = typedConfirmation();
   const questions = entryQuestions();
+  const date = noteDateField();
   let row = opened;
+  let countedMs = -Infinity;
+
+  async function readLastCount() {
+    if (date.inputs.isEarlier()) countedMs = lastCountMs(await readHistory(opened));
+  }
+  // If the cluster stays out of reach, submitting says so.
+  date.inputs.date.addEventListener("change", () => readLastCount().then(show, () => {}));
+
+  function rowAfter() {
+    const isCounted = countedMs >= Date.parse(date.read() ?? "");
+    return withEffect(row, { ...change.effect(row, isCounted), ...(isCounted && { onHand: row.onHand }) });
+  }
 
   function show() {
     let after = row;
     try {
-      after = withEffect(row, change.effect(row));
+      after = rowAfter();
     } catch (error) {
       // Submitting reports what is wrong with a field.
       if (!(error instanceof InputError)) throw error;
@@ -116,10 +133,12 @@ export function openBalanceDialog(opened, change) {
   const prepare = oncePerAttempt(async (attempt) => {
     row = await readRow(opened);
     if (row.itemId !== itemId || change.guarded.some((name) => row[name] !== opened[name])) throw staleError();
+    await readLastCount();
     show();
-    const after = withEffect(row, change.effect(row));
-    const command = change.command(row, attempt);
-    if (change.entry) await questions.check([{ storeId, itemId, onHand: row.onHand, ...change.entry(row) }]);
+    const after = rowAfter();
+    const occurredAt = date.read();
+    const command = { ...change.command(row, attempt), ...(occurredAt && { occurredAt }) };
+    if (change.entry) await questions.check([{ storeId, itemId, onHand: row.onHand, occurredAt, ...change.entry(row) }]);
     confirmation.check(questionOf(change, row, after));
     return command;
   });
@@ -127,7 +146,7 @@ export function openBalanceDialog(opened, change) {
   openDialog(change.title, {
     content: [
       h("p", {}, h("strong", {}, userText(nameOf(itemId))), " · ", userText(storeName(storeId))),
-      h("fieldset", { oninput: show, onchange: show }, ...change.content),
+      h("fieldset", { oninput: show, onchange: show }, ...change.content, change.isDatable && date.element),
       preview,
       questions.element,
       confirmation.element,
@@ -135,12 +154,13 @@ export function openBalanceDialog(opened, change) {
     submit: change.title,
     isDangerous: change.isDangerous,
     async act(attempt) {
-      await write(attempt.key, "POST", "/batch", { atomic: true, commands: [await prepare(attempt)] });
+      const response = await write(attempt.key, "POST", "/batch", { atomic: true, commands: [await prepare(attempt)] });
+      const done = await date.confirm(change.done, storeId, response);
       // The change is saved, whether or not its result can be read.
       const result = await readRow(opened).catch(() => null);
-      if (!result) return { message: change.done };
+      if (!result) return { message: done };
       return {
-        message: `${change.done} ${text.result({ onHand: amount(result.onHand, itemId), sellable: amount(result.sellable, itemId) })}`,
+        message: `${done} ${text.result({ onHand: amount(result.onHand, itemId), sellable: amount(result.sellable, itemId) })}`,
       };
     },
   });

@@ -86,6 +86,7 @@ export async function openReceipt(opened) {
       };
     },
     guarded: ["received", "incoming", "counted", "adjusted"],
+    isDatable: true,
     done: text.received(),
   });
 }

@@ -62,8 +62,7 @@ export async function openAdjustment(opened) {
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.MISTAKE]);
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
-  /** @param {Row} row */
-  const delta = (row) => (direction.value === "add" ? qty.read() : -readUnblocked(qty, row));
+  const delta = () => (direction.value === "add" ? qty.read() : -qty.read());
   openBalanceDialog(opened, {
     title: text.adjust(),
     content: [
@@ -73,11 +72,12 @@ export async function openAdjustment(opened) {
       reason.elements,
       field(goods.referenceOptional(), reference),
     ],
-    effect: (row) => ({ onHand: row.onHand + delta(row) }),
-    command: (row) => ({ ...adjustment(row, delta(row), time), reason: reason.read(), reference: optional(reference) }),
-    entry: (row) => ({ kind: delta(row) > 0 ? "gain" : "loss", qty: qty.read(), reference: optional(reference) }),
+    effect: (row, isCounted) => ({ onHand: row.onHand + (delta() > 0 || isCounted ? delta() : -readUnblocked(qty, row)) }),
+    command: (row) => ({ ...adjustment(row, delta(), time), reason: reason.read(), reference: optional(reference) }),
+    entry: () => ({ kind: delta() > 0 ? "gain" : "loss", qty: qty.read(), reference: optional(reference) }),
     guarded: ["counted", "adjusted", "received"],
     isCorrection: true,
+    isDatable: true,
     done: text.adjusted(),
   });
 }
@@ -95,11 +95,12 @@ export async function openWriteOff(opened) {
       field(common.quantity(), qty.element),
       reason.elements,
     ],
-    effect: (row) => ({ onHand: row.onHand - readUnblocked(qty, row) }),
+    effect: (row, isCounted) => ({ onHand: row.onHand - (isCounted ? qty.read() : readUnblocked(qty, row)) }),
     command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) }),
     entry: () => ({ kind: "loss", qty: qty.read() }),
     guarded: ["counted", "adjusted", "blocked"],
     isCorrection: true,
+    isDatable: true,
     isDangerous: true,
     done: text.writtenOff(),
   });
@@ -140,16 +141,18 @@ export async function openBlockEnding(opened, holdId, op) {
   openBalanceDialog(opened, {
     title: isLoss ? text.writeOff() : text.release(),
     content: [hint(isLoss ? text.writeOffExplained() : text.releaseExplained()), field(common.quantity(), qty.element)],
-    effect({ onHand, blocked }) {
+    effect({ onHand, blocked }, isCounted) {
       const units = qty.read();
       if (units > held) throw new InputError(goods.moreThanBlocked({ amount: amount(held, itemId) }), qty.control);
-      if (isLoss && units > onHand) throw new InputError(text.blockExceedsStock({ amount: amount(onHand, itemId) }), qty.control);
+      if (isLoss && !isCounted && units > onHand)
+        throw new InputError(text.blockExceedsStock({ amount: amount(onHand, itemId) }), qty.control);
       return { blocked: blocked - units, onHand: isLoss ? onHand - units : onHand };
     },
     command: () => ({ op, holdId, lines: [{ storeId, itemId, qty: qty.read() }], ifOpenQty: held }),
     entry: isLoss ? () => ({ kind: "loss", qty: qty.read() }) : undefined,
     guarded: ["blocked"],
     isCorrection: isLoss,
+    isDatable: isLoss,
     isDangerous: isLoss,
     done: isLoss ? text.writtenOff() : text.released(),
   });

@@ -18,11 +18,14 @@ import { banner } from "../../parts/layout.js";
 /** It leaves the browser connections for other requests. */
 const CONCURRENT_READS = 4;
 
+/** @type {(row: { storeId: string, itemId: string }) => Promise<import("../../../shared/api-types.d.ts").Movement[]>} Newest first. */
+export const readHistory = async ({ storeId, itemId }) =>
+  (await find(at`/inventory/${storeId}/items/${itemId}/movements`, { limit: SEARCHED_MOVEMENTS }))?.movements ?? [];
+
 /** @type {(line: Line, now: number) => Promise<string[]>} */
 async function questionsAbout(line, now) {
-  const { storeId, itemId, orderId } = line;
-  /** @type {import("../../../shared/api-types.d.ts").Movement[]} */
-  const movements = (await find(at`/inventory/${storeId}/items/${itemId}/movements`, { limit: SEARCHED_MOVEMENTS }))?.movements ?? [];
+  const { itemId, orderId } = line;
+  const movements = await readHistory(line);
   const row = {
     history: movements.filter((movement) => !orderId || !movement.orderId || movement.orderId === orderId),
     onHand: line.onHand ?? movements[0]?.onHand ?? 0,

@@ -7,6 +7,7 @@ use serde_json::json;
 
 use super::corrections::{go_offline, reconnect};
 use crate::dashboard::store_phone::{Item, Phone, STORE, announce, apply, stock};
+use crate::note_date::choose_days_ago;
 
 const COLA: Item = Item(0);
 const TEA: Item = Item(1);
@@ -89,7 +90,33 @@ async fn each_scanned_case_of_a_delivery_is_received_once() {
     }
     assert_eq!(shelves(&phone, &admin).await, [44, 44, 44]);
     assert_eq!(admin.get(&TEA.row()).await.body["incoming"], 0);
+    key_an_earlier_note(&phone, &admin).await;
     cluster.audit().await;
+}
+
+/// The date stays for the lines of its delivery, and for nothing else.
+async fn key_an_earlier_note(phone: &Phone, admin: &Http) {
+    announce(admin, "DN-2", &[(COLA, 5), (TEA, 7)]).await;
+    admin.post(&format!("{}/count", TEA.row()), json!({"counted": 51})).await.expect(200);
+    phone.tab("receive").await;
+    phone.shows(".s-cards", "DN-2").await;
+    phone.scan("DN-2").await;
+    phone.act("receive").await;
+    phone.act("other-day").await;
+    phone.browser.run(&choose_days_ago(-2)).await;
+    phone.submit().await;
+    phone.shows("dialog .said", "cannot be in the future").await;
+    phone.browser.run(&choose_days_ago(2)).await;
+    phone.audit("earlier-day").await;
+    phone.save("received 5 ×").await;
+    phone.act("receive-all").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "already includes these goods").await;
+    phone.save("The stock of 1 item did not change").await;
+    phone.open(TEA).await;
+    phone.act("waste").await;
+    phone.save("waste of 1").await;
+    assert_eq!(shelves(phone, admin).await, [49, 50, 44]);
 }
 
 #[tokio::test]
@@ -146,4 +173,12 @@ async fn two_suppliers_deliveries_with_one_number_are_separate() {
     for item in [COLA, TEA] {
         assert_eq!(admin.get(&item.row()).await.body["incoming"], 7);
     }
+
+    phone.tab("receive").await;
+    phone.scan("DN-1").await;
+    phone.act("close-all").await;
+    phone.shows("dialog", "Confirm that 2 lines with 14 units will never arrive.").await;
+    phone.save("DN-1, 2 lines with 14 units").await;
+    assert_eq!(shelves(&phone, &admin).await, [25, 21, 20]);
+    assert_eq!(admin.get(&TEA.row()).await.body["incoming"], 0);
 }

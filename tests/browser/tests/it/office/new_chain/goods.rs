@@ -4,6 +4,7 @@ use holdfast_kit::scenario::requests::put;
 use serde_json::{Value, json};
 
 use super::{Chain, OPENING_UNITS, SUPPLIER, item_id, item_name};
+use crate::note_date::choose_days_ago;
 use crate::office::desk::Desk;
 
 const SUBMIT: &str = ".o-form [type=submit]";
@@ -14,6 +15,7 @@ pub async fn run(chain: &Chain) {
     receive_it_while_a_phone_does(chain).await;
     amend_ship_and_cancel_a_transfer(chain).await;
     top_up_a_plan(chain).await;
+    key_an_earlier_note(chain).await;
 }
 
 async fn row(chain: &Chain, store: &str, item: u32) -> Value {
@@ -123,6 +125,22 @@ async fn amend_ship_and_cancel_a_transfer(chain: &Chain) {
     desk.act("cancel-all").await;
     desk.save("Se cancelaron 2 líneas").await;
     assert_eq!(row(chain, "BCN", 506).await["available"], OPENING_UNITS);
+}
+
+async fn key_an_earlier_note(chain: &Chain) {
+    let (desk, api) = (&chain.desk, &chain.cluster.api);
+    let line = json!({"itemId": "K-0508", "toStoreId": "VLC", "qty": 6, "supplier": SUPPLIER});
+    let delivery = api.post_with_key("/transfers", "earlier-note", line).await.body["transferId"].take();
+    api.post("/inventory/VLC/items/K-0508/count", json!({"counted": OPENING_UNITS + 6})).await.expect(200);
+    desk.open(&format!("/transfers/{}/receive", delivery.as_str().unwrap())).await;
+    desk.sees("label", "Fecha, si no es hoy").await;
+    let day = desk.browser.run(&choose_days_ago(2)).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees(".o-form .o-banner", "el stock no cambiará").await;
+    desk.click("[name=entry-checked]", "").await;
+    desk.save("El stock de 1 artículo no cambió").await;
+    desk.sees("td .o-below", day.as_str().unwrap()).await;
+    assert_eq!(row(chain, "VLC", 508).await["onHand"], OPENING_UNITS + 6);
 }
 
 async fn top_up_a_plan(chain: &Chain) {

@@ -1,0 +1,87 @@
+// @ts-check
+// The date of a note that is keyed on a later day. Days are those of the browser's time zone, in which the reports are read too.
+
+import { h } from "./elements.js";
+import { text } from "./messages/messages-note-date.js";
+
+/** Noon has the same date in the zones of the chain's other readers. */
+const DEFAULT_TIME = "12:00";
+/** A command on one row writes fewer records than this. */
+const COMMAND_RECORDS = 20;
+const PAGE_SIZE = 1000;
+
+/** @type {(nowMs: number, daysAgo?: number) => string} As `2026-12-31`. */
+function localDay(nowMs, daysAgo = 0) {
+  const now = new Date(nowMs);
+  return new Date(Date.UTC(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo)).toISOString().slice(0, 10);
+}
+
+/**
+ * Reads the values of a date and a time field. Today, and an empty date, have no `occurredAt`.
+ * @type {(date: string, time: string, nowMs: number, maxDays: number) => { occurredAt?: string, error?: string }}
+ */
+export function noteTime(date, time, nowMs, maxDays) {
+  const today = localDay(nowMs);
+  if (date === "" || date === today) return {};
+  // A date field takes years of up to six digits.
+  if (date.length > today.length || date > today) return { error: text.future() };
+  if (date < localDay(nowMs, maxDays)) return { error: text.tooOld({ days: maxDays }) };
+  return time ? { occurredAt: new Date(`${date}T${time}`).toISOString() } : { error: text.incomplete() };
+}
+
+/**
+ * The two inputs, which each page lays out in its own way. `read` changes only when they do, so a retry after midnight is the same.
+ * @type {(nowMs: () => number, maxDays: number) =>
+ *   { date: HTMLInputElement, time: HTMLInputElement, read: () => ReturnType<typeof noteTime>, isEarlier: () => boolean }}
+ */
+export function noteDateInputs(nowMs, maxDays) {
+  const date = h("input", { type: "date", name: "note-date", autocomplete: "off" });
+  const time = h("input", { type: "time", name: "note-time", value: DEFAULT_TIME, autocomplete: "off" });
+  const setRange = () => Object.assign(date, { min: localDay(nowMs(), maxDays), max: localDay(nowMs()) });
+  setRange();
+  date.addEventListener("focus", setRange);
+  let last = { typed: "", result: {} };
+  function read() {
+    if (date.validity.badInput) return { error: text.incomplete() };
+    const typed = `${date.value} ${time.value}`;
+    if (typed !== last.typed) last = { typed, result: noteTime(date.value, time.value, nowMs(), maxDays) };
+    return last.result;
+  }
+  return { date, time, read, isEarlier: () => date.value !== "" && date.value < date.max };
+}
+
+/**
+ * @typedef {{ seq: number, firstSeq?: number | null, itemId?: string, alreadyCounted?: boolean }} LedgerRecord
+ * @typedef {(parameters: { after: number, limit: number }) => Promise<{ movements: LedgerRecord[], next?: number | null }>} ReadMovements
+ * @typedef {{ outcomes?: { seq: number }[] }} BatchResponse
+ */
+
+/** @type {(seqs: number[], read: ReadMovements) => Promise<number>} */
+async function countedItems(seqs, read) {
+  const end = Math.max(...seqs) + COMMAND_RECORDS;
+  /** @type {LedgerRecord[]} */
+  const records = [];
+  /** @type {number | null | undefined} */
+  let after = Math.max(0, Math.min(...seqs) - COMMAND_RECORDS);
+  while (typeof after === "number" && after < end) {
+    /** @type {Awaited<ReturnType<ReadMovements>>} */
+    const page = await read({ after, limit: Math.min(PAGE_SIZE, end - after) });
+    records.push(...page.movements);
+    after = page.next;
+  }
+  const commandOf = (/** @type {LedgerRecord} */ { firstSeq, seq }) => firstSeq ?? seq;
+  const own = new Set(records.filter(({ seq }) => seqs.includes(seq)).map(commandOf));
+  return new Set(records.filter((it) => it.alreadyCounted && own.has(commandOf(it))).map(({ itemId }) => itemId)).size;
+}
+
+/**
+ * Says for how many items of a saved batch a later count has cancelled the change, if any. A form cannot know that beforehand: the count
+ * may be older than the history that it has read, or come from a stock file that agreed with the records and left no movement.
+ * @type {(response: BatchResponse, read: ReadMovements) => Promise<string>}
+ */
+export async function countedRemark({ outcomes = [] }, read) {
+  const seqs = outcomes.flatMap(({ seq }) => seq || []);
+  // The batch is saved, whether or not its result can be read.
+  const count = seqs.length > 0 ? await countedItems(seqs, read).catch(() => 0) : 0;
+  return count > 0 ? text.alreadyCounted({ count }) : "";
+}
