@@ -6,7 +6,8 @@ use std::collections::VecDeque;
 use fastrand::Rng;
 use holdfast_model::{
     ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
-    Fetched, Inventory, MODEL_VERSION, Movement, Record, Refusal, Replay, Reply, Request, Seq, Setting,
+    Fetched, Inventory, MODEL_VERSION, Movement, OrderQuery, OrderSelection, OrderStatus, Record, Refusal,
+    Replay, Reply, Request, Seq, Setting, VERSION_10,
 };
 use holdfast_oracles::commands::{Archive, Generator, Kind, check_encodings, keyless, parsed};
 use holdfast_oracles::mixed::views::Views;
@@ -206,8 +207,16 @@ impl<'a> Run<'a> {
             let most = self.limit_bytes.max(refunds * MAX_HOLD_BYTES);
             assert!(self.live.recent_history_bytes() <= most, "{stats:?}");
             assert!(stats.keys <= 4 && stats.events <= 4, "{stats:?}");
-            assert!(stats.holds_ended <= refunds + self.limit_bytes / 160, "{stats:?}");
+            assert!(stats.holds_ended <= refunds + self.kept_unpaid() + self.limit_bytes / 160, "{stats:?}");
         }
+    }
+
+    /// The number of ended orders that stay in memory, outside the budget, because their payment is due.
+    fn kept_unpaid(&self) -> u64 {
+        let mut query = OrderQuery::default();
+        (query.selection, query.payment_due) = (OrderSelection::Status(OrderStatus::Fulfilled), true);
+        let due = self.live.scan_orders(&query, None, usize::MAX).items.len() as u64;
+        if self.live.model_version() >= VERSION_10 { due } else { 0 }
     }
 
     fn check_reads(&self) {

@@ -39,7 +39,7 @@ impl Draw<'_> {
         if self.state.model_version() >= VERSION_10 {
             details.cost_from = self.maybe(3, |it| if it.chance(4) { it.future() } else { it.past() });
             details.costs = self.maybe(8, |it| {
-                Vec::from_iter((0..it.number(4)).map(|_| (it.past(), it.maybe(2, Self::amount))))
+                Vec::from_iter((0..it.rng.u8(..=4)).map(|_| (it.past(), it.maybe(2, Self::amount))))
             });
         }
         details
