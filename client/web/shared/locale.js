@@ -107,6 +107,13 @@ export function day(timestamp) {
   return isToday(timestamp) ? TODAY : date.toLocaleDateString(locale, { day: "numeric", month: "short", year });
 }
 
+/** @type {(from: string, to: string) => string} Calendar dates, such as `2026-12-31`. */
+export const dayRange = (from, to) =>
+  new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }).formatRange(new Date(from), new Date(to));
+
+/** @param {string} date A calendar date. */
+export const monthName = (date) => new Date(date).toLocaleDateString(locale, { month: "long", year: "numeric", timeZone: "UTC" });
+
 /** @typedef {string | { one: string, other: string }} Wording The parameter `count` selects the singular or the plural. */
 /**
  * @template W

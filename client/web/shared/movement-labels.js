@@ -64,7 +64,8 @@ const REASON_CODES = {
 export const kindsWithFactor = (factor) => Object.keys(KINDS).filter((kind) => KINDS[kind][1] === factor);
 
 /**
- * A rule applies if each field is one of the listed values, or is set where it says true. `sign` is that of `qty`.
+ * A rule applies if each field is one of the listed values, or is set where it says true. `sign` is that of `qty`, and
+ * `isWholeBalance` says that `qty` is all that is available afterwards.
  * @typedef {{ when: Record<string, true | unknown[]>, text: string }} LabelRule
  */
 
@@ -81,6 +82,10 @@ export const LABEL_RULES = [
   rule({ reasonCode: ["TRANSFER_REQUEST"], kind: ["RESERVED"] }, text.setAside()),
   rule({ reasonCode: ["TRANSFER_REQUEST"] }, text.noLongerSetAside()),
   rule({ reasonCode: ["MERGED"], kind: ["ADJUSTED"] }, text.merged()),
+  rule({ reasonCode: ["TRANSFER_CANCELLED"] }, text.transferCancelled()),
+  rule({ kind: ["CREATED"], sign: [1] }, text.openingStock()),
+  // An upload and the store view create an empty row, and then count it.
+  rule({ kind: ["COUNTED"], version: [2], sign: [1], isWholeBalance: true }, text.openingStock()),
   // An import books a negative balance as a sale.
   rule({ runId: true, reversedKind: ["SOLD"] }, text.undone()),
   rule({ runId: true, kind: ["SOLD"] }, text.bookEntry()),
@@ -106,7 +111,7 @@ export const LABEL_RULES = [
 /** @param {Pick<Movement, "kind" | "qty"> & Partial<Movement>} movement */
 export function describe(movement) {
   /** @type {Record<string, unknown>} */
-  const fields = { ...movement, sign: Math.sign(movement.qty) };
+  const fields = { ...movement, sign: Math.sign(movement.qty), isWholeBalance: movement.qty === movement.available };
   const found = LABEL_RULES.find(({ when }) =>
     Object.entries(when).every(([name, wanted]) => (wanted === true ? fields[name] : wanted.includes(fields[name]))),
   );

@@ -18,6 +18,19 @@ test("only goods that leave are labelled as returned to their supplier", () => {
   assert.equal(reasonText("supplier return: Damaged"), "devolución al proveedor: Dañado");
 });
 
+test("opening stock and a cancelled transfer have their own names", () => {
+  const first = { kind: "COUNTED", qty: 9, available: 9, version: 2, bookEntry: true };
+  const labels = [
+    [{ kind: "CREATED", qty: 9 }, "Stock inicial"],
+    [{ kind: "CREATED", qty: 0 }, "Agregado a la tienda"],
+    [first, "Stock inicial"],
+    [{ ...first, available: 12 }, "Fijado según los registros"],
+    [{ ...first, version: 7, bookEntry: false }, "Contado"],
+    [{ kind: "TRANSFER_IN", qty: 6, reasonCode: "TRANSFER_CANCELLED" }, "Transferencia cancelada"],
+  ];
+  for (const [movement, label] of labels) assert.equal(describe(movement).label, label);
+});
+
 test("a refusal is worded by its cause, and by its code if the cause is not known", () => {
   assert.equal(errorText({ code: "stock_blocked", problem: { cause: "SALE_STOPPED" } }), "La venta de este artículo está detenida.");
   assert.equal(errorText({ code: "insufficient_stock", cause: "OWNER_LIMIT" }), "Eso supera el límite por cliente de este artículo.");

@@ -17,6 +17,7 @@ import { healthCard } from "../screens/home/health-card.js";
 import { homeScreen } from "../screens/home/home-screen.js";
 import { activityScreen, actorScreen, movementsScreen, personScreen } from "../screens/insight/activity-screens.js";
 import { itemReportScreen } from "../screens/insight/item-report-screen.js";
+import { monthScreen } from "../screens/insight/month-screen.js";
 import { planScreen } from "../screens/insight/plan-screen.js";
 import { reportScreen } from "../screens/insight/report-screen.js";
 import { stockValueScreen } from "../screens/insight/stock-value-screen.js";
@@ -48,6 +49,7 @@ export const ROUTES = [
   ["/plan", planScreen],
   ["/plan/*", planScreen],
   ["/reports", reportScreen],
+  ["/reports/month", monthScreen],
   ["/reports/stock-value", stockValueScreen],
   ["/reports/items", itemReportScreen],
   ["/movements", movementsScreen],

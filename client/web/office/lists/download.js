@@ -50,7 +50,7 @@ function describeList({ baselinesOf }, { endpoints }) {
 function describeTable(list, records) {
   if (records.length > settings.maxDownloadRows) throw new Error(text.tooManyRows({ most: settings.maxDownloadRows }));
   const columns = columnsOf(list).filter(({ value }) => value);
-  const rows = records.map((record) => columns.map(({ value }) => cell(value?.(record))));
+  const rows = [...records, ...(list.totals ?? [])].map((record) => columns.map(({ value }) => cell(value?.(record))));
   return { table: { columns: columns.map(({ title }) => title), rows } };
 }
 

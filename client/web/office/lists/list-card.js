@@ -23,6 +23,7 @@ const SHORT_LIST_ROWS = 10;
  * @property {string} name Identifies the list in every language, and names its download.
  * @property {string} title
  * @property {import("../data/sources.js").Source<T> | T[]} source
+ * @property {T[]} [totals] Rows that end the table and its download, whatever the search and the order.
  * @property {(import("../parts/table.js").Column<T> | false)[]} columns
  * @property {(record: T) => (string | null | undefined)[]} [items] The items whose names and units the columns need.
  * @property {(records: T[]) => Promise<unknown>} [prepare] Reads whatever else the columns show.
@@ -55,7 +56,7 @@ export async function listCard(list) {
   const head = sortingHead(list, change);
   const rowOf = rowCache(list);
   const body = h("tbody");
-  const frame = tableFrame(title, head.element, body);
+  const frame = tableFrame(title, head.element, body, list.totals && h("tfoot", {}, list.totals.map(rowOf)));
   const none = h("div");
   const status = h("p", { class: "o-hint o-list-status", role: "status" });
   const more = action("more", text.showMore(), update);

@@ -246,14 +246,14 @@ export const text = messages({
   },
   largestLosses: { en: "Largest losses", es: "Mayores pérdidas", pt: "Maiores perdas" },
   largestLossesAbout: {
-    en: "Up to 50 items, by value at today's cost. Items without a cost come last.",
-    es: "Hasta 50 artículos, por valor al costo actual. Los artículos sin costo van al final.",
-    pt: "Até 50 itens, por valor ao custo atual. Os itens sem custo vêm por último.",
+    en: "Up to 50 items, by value at the cost of each loss's time. Items without a cost come last.",
+    es: "Hasta 50 artículos, por valor al costo vigente en cada pérdida. Los artículos sin costo van al final.",
+    pt: "Até 50 itens, por valor ao custo vigente em cada perda. Os itens sem custo vêm por último.",
   },
   valueExplained: {
-    en: "The units on hand now, at today's costs. Goods on their way between stores are left out.",
-    es: "Las unidades que hay ahora en las tiendas, al costo actual. No incluye la mercadería en camino entre tiendas.",
-    pt: "As unidades que estão agora nas lojas, ao custo atual. Não inclui a mercadoria a caminho entre lojas.",
+    en: "The stock at the end of a day in the time zone {zone}, at that day's costs.",
+    es: "El stock al cierre de un día en la zona horaria {zone}, a los costos de ese día.",
+    pt: "O estoque no fim de um dia no fuso horário {zone}, aos custos desse dia.",
   },
   valueAtCost: { en: "Value at cost", es: "Valor al costo", pt: "Valor a preço de custo" },
   stockedItems: { en: "Items with stock", es: "Artículos con stock", pt: "Itens com estoque" },
@@ -336,18 +336,20 @@ export const countReasons = messages({
   LONG_UNCOUNTED: { en: "Not counted for a long time", es: "Hace mucho que no se cuenta", pt: "Não é contado há muito tempo" },
 });
 
-/** The figures of the item report, by their names in the API. */
+/** The figures of the item report, by their names in the API. The page and the download derive `arrived` and `otherCorrections`. */
 export const itemFigures = messages({
   opening: { en: "Opening", es: "Saldo inicial", pt: "Saldo inicial" },
   received: { en: "Received", es: "Recibido", pt: "Recebido" },
-  transferredIn: { en: "From other stores", es: "De otras tiendas", pt: "De outras lojas" },
+  arrived: { en: "From other stores", es: "De otras tiendas", pt: "De outras lojas" },
   transferredOut: { en: "To other stores", es: "A otras tiendas", pt: "Para outras lojas" },
+  transferCancelled: { en: "Cancelled transfers", es: "Transferencias canceladas", pt: "Transferências canceladas" },
   sold: { en: "Sold", es: "Vendido", pt: "Vendido" },
   returned: { en: "Returned by customers", es: "Devuelto por clientes", pt: "Devolvido por clientes" },
   lost: { en: "Lost", es: "Perdido", pt: "Perdido" },
   found: { en: "Found at counts", es: "Sobrante en conteos", pt: "Sobra em contagens" },
   toSupplier: { en: "Returned to suppliers", es: "Devuelto a proveedores", pt: "Devolvido a fornecedores" },
-  corrected: { en: "Corrections", es: "Correcciones", pt: "Correções" },
+  openingStock: { en: "Opening stock entered", es: "Carga de stock inicial", pt: "Implantação de estoque" },
+  otherCorrections: { en: "Corrections", es: "Correcciones", pt: "Correções" },
   closing: { en: "Closing", es: "Saldo final", pt: "Saldo final" },
   lostInTransit: { en: "Lost on the way here", es: "Perdido en camino", pt: "Perdido a caminho" },
 });

@@ -171,13 +171,14 @@ export async function categoryFilter(query) {
 }
 
 /**
- * Sets the URL's parameter `name`.
- * @type {(name: string, label: string, query: URLSearchParams, attributes?: Record<string, unknown>) => HTMLElement}
+ * Sets the URL's parameter `name`, and `others` with it.
+ * @type {(name: string, label: string, query: URLSearchParams, attributes?: Record<string, unknown>,
+ *   others?: Record<string, string>) => HTMLElement}
  */
-export function textFilter(name, label, query, attributes = {}) {
+export function textFilter(name, label, query, attributes = {}, others = {}) {
   const control = input(name, { value: query.get(name), ...attributes });
   const initial = control.value;
-  const apply = () => control.isConnected && control.value !== initial && filterBy({ [name]: control.value.trim() });
+  const apply = () => control.isConnected && control.value !== initial && filterBy({ ...others, [name]: control.value.trim() });
   // A date changes with every digit, so one that is typed applies on Enter or when the focus leaves.
   let isTyped = false;
   control.addEventListener("change", () => isTyped || apply());

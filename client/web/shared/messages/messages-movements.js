@@ -5,6 +5,7 @@ import { messages } from "../locale.js";
 
 export const text = messages({
   created: { en: "Added to the store", es: "Agregado a la tienda", pt: "Adicionado à loja" },
+  openingStock: { en: "Opening stock", es: "Stock inicial", pt: "Estoque inicial" },
   held: { en: "Held for a customer", es: "Reservado para un cliente", pt: "Reservado para um cliente" },
   keptForOrder: { en: "Still set aside for its order", es: "Sigue apartado para su pedido", pt: "Continua separado para o pedido" },
   weighed: { en: "Weighed for an order", es: "Pesado para un pedido", pt: "Pesado para um pedido" },
@@ -18,6 +19,7 @@ export const text = messages({
   counted: { en: "Counted", es: "Contado", pt: "Contado" },
   sent: { en: "Sent to another store", es: "Enviado a otra tienda", pt: "Enviado para outra loja" },
   transferReceived: { en: "Transfer received", es: "Transferencia recibida", pt: "Transferência recebida" },
+  transferCancelled: { en: "Transfer cancelled", es: "Transferencia cancelada", pt: "Transferência cancelada" },
   shortfall: { en: "Did not arrive", es: "No llegó", pt: "Não chegou" },
   policy: { en: "Settings changed", es: "Configuración modificada", pt: "Configuração alterada" },
   retired: { en: "Taken off sale", es: "Retirado de la venta", pt: "Retirado de venda" },

@@ -5,6 +5,7 @@ import { emptyState } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { amount, signed } from "../../data/catalog.js";
+import { separated } from "../../data/periods.js";
 import { listOf } from "../../data/sources.js";
 import { fewStores } from "../../data/stores.js";
 import { requiredStore, seesCosts } from "../../data/viewer.js";
@@ -15,34 +16,37 @@ import { categoryFilter, storeFilter } from "../../parts/fields.js";
 import { banner, filterBar, page } from "../../parts/layout.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
-import { inOwnZone, periodFilters, reportTabs } from "./report-parts.js";
+import { inOwnZone, periodFilters, reportTabs, wrongDaysPage } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").ItemMovements} Line */
 /** @typedef {keyof typeof itemFigures} Figure */
 
 /** @type {[Figure, sign: number][]} The screen has one column for the net of these. */
 const OTHER_CHANGES = [
-  ["transferredIn", 1],
+  ["arrived", 1],
   ["transferredOut", -1],
+  ["transferCancelled", 1],
   ["returned", 1],
   ["found", 1],
   ["toSupplier", -1],
-  ["corrected", 1],
+  ["openingStock", 1],
+  ["otherCorrections", 1],
 ];
 
 /** @param {Figure} name */
-const figureColumn = (name) => quantityColumn(itemFigures[name](), (/** @type {Line} */ line) => line[name]);
+const figureColumn = (name) => quantityColumn(itemFigures[name](), (/** @type {Line} */ line) => separated(line)[name]);
 
 /** @param {string} note */
 const below = (note) => h("small", { class: "o-below" }, note);
 
 /** @param {Line} line */
 function otherChanges(line) {
-  const net = OTHER_CHANGES.reduce((sum, [name, sign]) => sum + sign * line[name], 0);
-  const parts = OTHER_CHANGES.filter(([name]) => line[name] !== 0);
+  const figures = separated(line);
+  const net = OTHER_CHANGES.reduce((sum, [name, sign]) => sum + sign * figures[name], 0);
+  const parts = OTHER_CHANGES.filter(([name]) => figures[name] !== 0);
   return [
     h("span", { "data-state": net === 0 && "quiet" }, signed(net, line.itemId)),
-    ...parts.map(([name, sign]) => below(`${itemFigures[name]()}: ${signed(sign * line[name], line.itemId)}`)),
+    ...parts.map(([name, sign]) => below(`${itemFigures[name]()}: ${signed(sign * figures[name], line.itemId)}`)),
   ];
 }
 
@@ -77,6 +81,8 @@ const columns = (store) => [
 
 /** @type {import("../../app/router.js").Screen} */
 export async function itemReportScreen({ query }) {
+  const refusal = wrongDaysPage("/reports/items", query);
+  if (refusal) return refusal;
   const storeId = requiredStore(query) || ((await fewStores())?.[0] ?? "");
   const [tabs, store] = [reportTabs("/reports/items", query), await storeFilter(storeId, { isRequired: true })];
   if (!storeId)

@@ -1,53 +1,111 @@
 // @ts-check
-// What the three reports share: their tabs, and the days that they cover.
+// The parts that all reports have: their tabs, and the days that they cover.
 
+import { emptyState } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { monthName } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
+import { MAX_AGE_DAYS, isReportable, monthOf } from "../../data/periods.js";
 import { hasVersion9, seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as lists } from "../../messages/messages-office-lists.js";
-import { localTime, textFilter } from "../../parts/fields.js";
-import { action, tabs } from "../../parts/layout.js";
+import { text as month } from "../../messages/messages-office-month.js";
+import { text as common } from "../../messages/messages-office.js";
+import { field, select, textFilter } from "../../parts/fields.js";
+import { action, banner, filterBar, page, tabs } from "../../parts/layout.js";
+
+/** @typedef {import("../../app/router.js").Page} Page */
+/** @typedef {{ from: string, to: string }} Days */
+
+/** The months whose first day is always within `MAX_AGE_DAYS`. */
+const OFFERED_MONTHS = 12;
+
+const knownZones = () => ["UTC", ...Intl.supportedValuesOf("timeZone").filter((zone) => zone !== "UTC")];
+
+/** The zone that the address names, for somebody who works far from the stores, and otherwise the browser's. */
+function ownZone() {
+  const chosen = new URLSearchParams(location.search).get("zone");
+  return chosen && knownZones().includes(chosen) ? chosen : Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+/** Swedish writes dates as `2026-12-31`. */
+export const today = () => new Date().toLocaleDateString("sv", { timeZone: ownZone() });
 
 /** @type {(current: string, query: URLSearchParams) => HTMLElement | false} The store and the days carry over to the next report. */
 export function reportTabs(current, query) {
-  const filters = { store: query.get("store"), from: query.get("from"), to: query.get("to") };
+  const filters = { store: query.get("store"), from: query.get("from"), to: query.get("to"), zone: query.get("zone") };
   const reports = [
     ["/reports", text.overview()],
-    ...(seesCosts() ? [["/reports/stock-value", text.stockValue()]] : []),
+    ...(seesCosts()
+      ? [
+          ["/reports/month", month.monthEnd()],
+          ["/reports/stock-value", text.stockValue()],
+        ]
+      : []),
     ["/reports/items", text.itemReport()],
   ];
   return hasVersion9() && tabs(reports.map(([path, label]) => [url(path, filters), label, path === current]));
 }
 
-/** @param {{ from: string, to: string }} report */
-export function periodFilters({ from, to }) {
+/** @type {(days: Days) => HTMLElement[]} Changing one day keeps the other as it is shown, even if that was a default. */
+export function dayFilters({ from, to }) {
   const shown = new URLSearchParams({ from, to });
-  return [
-    textFilter("from", text.from(), shown, { type: "date" }),
-    textFilter("to", text.to(), shown, { type: "date" }),
-    ...monthButtons(),
-  ];
+  return /** @type {const} */ (["from", "to"]).map((end) => textFilter(end, text[end](), shown, { type: "date" }, { from, to }));
 }
 
-function monthButtons() {
-  const now = new Date();
-  /** @type {(months: number, date: number) => string} Day 0 is the last of the month before. */
-  const day = (months, date) => localTime(new Date(now.getFullYear(), now.getMonth() + months, date, 12)).slice(0, 10);
-  return [
-    action("last-month", lists.lastMonth(), () => filterBy({ from: day(-1, 1), to: day(0, 0) })),
-    action("this-month", lists.thisMonth(), () => filterBy({ from: day(0, 1), to: day(0, now.getDate()) })),
-  ];
+/** @param {Days} days */
+export const periodFilters = (days) => [
+  ...dayFilters(days),
+  action("last-month", lists.lastMonth(), () => filterBy(monthOf(today(), 1))),
+  action("this-month", lists.thisMonth(), () => filterBy(monthOf(today(), 0))),
+];
+
+/** @param {Days} days */
+export function monthFilter({ from, to }) {
+  const months = Array.from({ length: OFFERED_MONTHS }, (_, ago) => monthOf(today(), ago));
+  const chosen = months.findIndex((days) => days.from === from && days.to === to);
+  const control = select(
+    "month",
+    months.map((days, ago) => [String(ago), monthName(days.from)]),
+    String(chosen),
+  );
+  if (chosen < 0) control.prepend(h("option", { selected: true, disabled: true }, month.otherDays()));
+  control.addEventListener("change", () => filterBy(months[Number(control.value)]));
+  return field(month.month(), control);
 }
+
+/** @param {string} chosen */
+export function zoneFilter(chosen) {
+  const control = select(
+    "zone",
+    [...new Set([chosen, ...knownZones()])].map((zone) => [zone, zone]),
+    chosen,
+  );
+  control.addEventListener("change", () => filterBy({ zone: control.value }));
+  return field(month.timeZone(), control);
+}
+
+/** @type {(path: string, query: URLSearchParams) => Page | null} Keeps the fields in view, so that the viewer can correct the days. */
+export function wrongDaysPage(path, query) {
+  const days = { from: query.get("from") ?? "", to: query.get("to") ?? "" };
+  if (isReportable(today(), days.from, days.to)) return null;
+  const problem = banner("warn", month.wrongDays({ days: MAX_AGE_DAYS }));
+  return page(common.reports(), {}, reportTabs(path, query), filterBar(...periodFilters(days)), problem);
+}
+
+/** @type {(path: string, query: URLSearchParams) => Page} */
+export const noCostsPage = (path, query) =>
+  page(common.reports(), {}, reportTabs(path, query), h("div", { class: "o-card" }, emptyState("", month.noCosts())));
 
 /**
- * Reads a report in the browser's time zone, or in UTC if the nodes do not know that zone.
+ * Reads a report in the viewer's time zone, or in UTC if the nodes do not know that zone.
  * @template T
  * @param {(timeZone: string | undefined) => Promise<T>} read
  */
 export const inOwnZone = (read) =>
-  read(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
+  read(ownZone()).catch((error) => {
     if (error instanceof RequestError && error.status === 400) return read(undefined);
     throw error;
   });

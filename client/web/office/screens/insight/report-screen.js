@@ -16,7 +16,7 @@ import { action, banner, card, figures, filterBar, hint, page, sideBySide } from
 import { link } from "../../parts/links.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { currencyColumns, moneyLines, unitColumns, unitLines, valueColumns } from "../../parts/total-columns.js";
-import { inOwnZone, periodFilters, reportTabs } from "./report-parts.js";
+import { inOwnZone, periodFilters, reportTabs, wrongDaysPage } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Report} Report */
 /** @typedef {import("../../../shared/api-types.d.ts").ReportFigures} Figures */
@@ -85,6 +85,8 @@ async function read(parameters) {
 
 /** @type {import("../../app/router.js").Screen} */
 export async function reportScreen({ query }) {
+  const refusal = wrongDaysPage("/reports", query);
+  if (refusal) return refusal;
   const store = query.get("store") ?? "";
   const report = await inOwnZone((timeZone) => read({ storeId: store, from: query.get("from"), to: query.get("to"), timeZone }));
   const { total, complete } = report;

@@ -1,38 +1,40 @@
 // @ts-check
-// The value of the stock at cost, by store and by category.
+// The value of the stock at cost on a day, by store and by category, and that of the goods in transit.
 
-import { number } from "../../../shared/locale.js";
+import { dateTime, number } from "../../../shared/locale.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { folded } from "../../data/stores.js";
-import { sumOfStock } from "../../data/totals.js";
+import { sumByCurrency, sumOfStock } from "../../data/totals.js";
+import { hasVersion9, seesCosts } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
+import { text as month } from "../../messages/messages-office-month.js";
 import { text as common } from "../../messages/messages-office.js";
-import { storeFilter } from "../../parts/fields.js";
-import { figures, filterBar, hint, page } from "../../parts/layout.js";
+import { storeFilter, textFilter } from "../../parts/fields.js";
+import { banner, figures, filterBar, hint, page } from "../../parts/layout.js";
 import { storeColumn } from "../../parts/table.js";
 import { currencyColumns, moneyLines, unitColumns, unitLines } from "../../parts/total-columns.js";
-import { reportTabs } from "./report-parts.js";
+import { inOwnZone, noCostsPage, reportTabs, today } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").StoreValue} StoreValue */
 /** @typedef {import("../../../shared/api-types.d.ts").CategoryValue} CategoryValue */
 
 /**
  * @template {import("../../data/totals.js").StockValue} T
- * @param {string} name
- * @param {string} title
+ * @param {{ name: string, title: string, subject: () => string[] }} names
  * @param {T[]} source
  * @param {import("../../parts/table.js").Column<T>[]} keys
+ * @param {import("../../parts/table.js").Column<T>[]} [otherValues]
  */
-const valueList = (name, title, source, keys) =>
+const valueList = (names, source, keys, otherValues = []) =>
   listCard({
-    name,
-    title,
+    ...names,
     source,
     pageSize: 20,
     columns: [
       ...keys,
       ...currencyColumns(text.valueAtCost(), source, ({ value }) => value),
+      ...otherValues,
       ...unitColumns(common.onHand(), source, ({ onHand }) => onHand),
       { title: text.stockedItems(), value: ({ items }) => items, isNumber: true },
       { title: text.withoutCost(), value: ({ itemsWithoutCost }) => itemsWithoutCost, isNumber: true },
@@ -54,31 +56,55 @@ function sumByCategory(parts) {
     .map(([, group]) => ({ category: group[0].category, ...sumOfStock(group) }));
 }
 
+/** @param {StoreValue} store */
+const inTransit = (store) => store.inTransit?.value ?? [];
+
+/** @param {StoreValue} store */
+const withTransit = (store) => sumByCurrency([...store.value, ...inTransit(store)]);
+
 /** @type {import("../../app/router.js").Screen} */
 export async function stockValueScreen({ query }) {
-  const storeId = query.get("store") ?? "";
+  if (hasVersion9() && !seesCosts()) return noCostsPage("/reports/stock-value", query);
+  const [storeId, chosen] = [query.get("store") ?? "", query.get("at")];
+  // Today's value needs no history, and older nodes report no other.
+  const at = chosen && chosen < today() ? chosen : undefined;
+  /** @type {{ zone?: string, ledgerStartsAt?: string | null }} */
+  let report = {};
   /** @type {StoreValue[]} */
-  const stores = await readAll(listOf("/report/stock-value", "stores", { storeId }), Infinity);
+  const stores = await inOwnZone((zone) => {
+    const filters = { storeId, at, timeZone: at && zone };
+    return readAll(
+      listOf("/report/stock-value", "stores", filters, "after", (found) => (report = { ...found, zone })),
+      Infinity,
+    );
+  });
+  const day = new URLSearchParams({ at: at ?? today() });
+  const subject = () => [storeId, at ?? today()];
+  const transitColumns = [...currencyColumns(month.inTransit(), stores, inTransit), ...currencyColumns(month.total(), stores, withTransit)];
+  const withoutCost = stores.reduce((sum, store) => sum + store.itemsWithoutCost + (store.inTransit?.itemsWithoutCost ?? 0), 0);
   const parts = stores.flatMap((store) => store.categories.map((category) => ({ ...category, storeId: store.storeId })));
   const total = sumOfStock(stores);
   const store = storeColumn((/** @type {{ storeId: string }} */ record) => record.storeId);
   const category = { title: common.category(), value: (/** @type {CategoryValue} */ record) => record.category ?? text.noCategory() };
   const [filter, ...lists] = await Promise.all([
     storeFilter(storeId),
-    stores.length > 1 && valueList("value-stores", text.byStore(), stores, [store]),
-    stores.length > 1 && valueList("value-categories", text.byCategory(), sumByCategory(parts), [category]),
-    valueList("stock-value", text.byStoreAndCategory(), parts, [store, category]),
+    stores.length > 1 && valueList({ name: "value-stores", title: text.byStore(), subject }, stores, [store], transitColumns),
+    stores.length > 1 && valueList({ name: "value-categories", title: text.byCategory(), subject }, sumByCategory(parts), [category]),
+    valueList({ name: "stock-value", title: text.byStoreAndCategory(), subject }, parts, [store, category]),
   ]);
   return page(
     common.reports(),
-    { detail: text.valueExplained() },
+    { detail: text.valueExplained({ zone: report.zone ?? "UTC" }) },
     reportTabs("/reports/stock-value", query),
-    filterBar(filter),
+    filterBar(filter, textFilter("at", month.valueOn(), day, { type: "date", max: today() })),
+    report.ledgerStartsAt ? banner("warn", month.trimmedValue({ time: dateTime(report.ledgerStartsAt) })) : null,
     figures([
       [text.valueAtCost(), moneyLines(total.value)],
+      [month.inTransit(), moneyLines(sumByCurrency(stores.flatMap(inTransit)))],
+      [month.totalWithTransit(), moneyLines(sumByCurrency(stores.flatMap(withTransit)))],
       [common.onHand(), unitLines(total.onHand)],
       [text.stockedItems(), number(total.items)],
-      [text.withoutCost(), number(total.itemsWithoutCost), total.itemsWithoutCost > 0 && "warn"],
+      [text.withoutCost(), number(withoutCost), withoutCost > 0 && "warn"],
       [text.belowZero(), number(total.negativeItems), total.negativeItems > 0 && "bad"],
     ]),
     hint(text.countsExplained()),

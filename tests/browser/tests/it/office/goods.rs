@@ -190,7 +190,7 @@ async fn read_the_reports(desk: &Desk, admin: &Http) {
     desk.inspect("stock-value").await;
 
     desk.follow("Item balances").await;
-    let mugs = "To other stores: −4Returned to suppliers: −4Corrections: +201040.00 EUR8.00 EUR";
+    let mugs = "To other stores: −4Returned to suppliers: −4Opening stock entered: +201040.00 EUR8.00 EUR";
     desk.sees("[data-list=item-balances] tbody tr", mugs).await;
     desk.inspect("item-balances").await;
 }

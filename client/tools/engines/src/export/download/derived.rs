@@ -20,13 +20,23 @@ pub fn add_fields(list: &ListRoute, record: &mut Value) {
         ListRoute::Movements | ListRoute::History(..) => {
             record["sign"] = json!(record["qty"].as_i64().map(i64::signum));
             record["hasLines"] = json!(elements(record, "lines").count() > 0);
+            record["isWholeBalance"] = json!(record["qty"] == record["available"]);
         }
         ListRoute::Transfers => {
             let expected = record["expectedAt"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
             record["isOverdue"] = json!(expected.is_some_and(|time| time < Timestamp::now()));
         }
         ListRoute::Orders => record["summary"] = summarise_order(record),
-        ListRoute::Stock(_) | ListRoute::ItemStock(_) | ListRoute::Oversold | ListRoute::ItemReport => {}
+        ListRoute::ItemReport => {
+            for (rest, whole, part) in [
+                ("otherCorrections", "corrected", "openingStock"),
+                ("arrived", "transferredIn", "transferCancelled"),
+            ] {
+                let [whole, part] = [whole, part].map(|name| record[name].as_i64().unwrap_or(0));
+                record[rest] = json!(whole.saturating_sub(part));
+            }
+        }
+        ListRoute::Stock(_) | ListRoute::ItemStock(_) | ListRoute::Oversold => {}
     }
 }
 

@@ -238,7 +238,7 @@ async fn lists_follow_changes_without_requests_and_no_screen_polls() {
         settles_on(&format!("Counted {qty}")).await;
     }
     phone.tab("activity").await;
-    settles_on("Added to the store").await;
+    settles_on("Opening stock").await;
     phone.open(TEA).await;
     phone.shows("#store-balance [data-key=incoming] dd", "6").await;
     TEA.sell(&admin, 1).await;

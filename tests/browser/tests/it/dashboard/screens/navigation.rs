@@ -188,7 +188,7 @@ async fn the_item_screen_shows_a_consistent_balance_and_stays_live_across_a_rest
     page.has(".s-movements li", 50).await;
     page.shows(".s-movements li", "by administrator").await;
     page.click(".s-more").await;
-    page.shows(".s-movements li:last-child", "Added to the store").await;
+    page.shows(".s-movements li:last-child", "Opening stock").await;
 
     let button = element("[data-action=count]");
     page.browser.run(&format!("window.focused = {button}; window.focused.focus();")).await;

@@ -14,7 +14,7 @@ pub async fn look_up(day: &Day) {
     ann.open(BULK).await;
     report(&[ann], "look up a product by its EAN", 0);
     ann.shows(".s-headline", day.text("12,500", "12.500")).await;
-    ann.shows(".s-movements", day.text("Added to the store", "Agregado a la tienda")).await;
+    ann.shows(".s-movements", day.text("Opening stock", "Stock inicial")).await;
     day.inspect(ann, "item").await;
 
     ann.enter("#store-search", "Coca").await;

@@ -1,0 +1,200 @@
+// @ts-check
+// A month in money: from the opening to the closing value of the stock, in total and by store.
+
+import { emptyState, userText } from "../../../shared/components.js";
+import { h } from "../../../shared/elements.js";
+import { dateTime, dayRange, number } from "../../../shared/locale.js";
+import { url } from "../../../shared/navigation.js";
+import { minorDigits } from "../../data/currencies.js";
+import { STORE_CHANGES, TRANSIT_CHANGES, monthOf, sumOfPeriod } from "../../data/periods.js";
+import { listOf, readAll } from "../../data/sources.js";
+import { recordOf, storeName } from "../../data/stores.js";
+import { hasVersion10, hasVersion9, seesCosts } from "../../data/viewer.js";
+import { listCard } from "../../lists/list-card.js";
+import { text as documents } from "../../messages/messages-office-documents.js";
+import { text as insight } from "../../messages/messages-office-insight.js";
+import { lines, text } from "../../messages/messages-office-month.js";
+import { text as common } from "../../messages/messages-office.js";
+import { storeFilter } from "../../parts/fields.js";
+import { action, banner, card, filterBar, hint, page, sideBySide } from "../../parts/layout.js";
+import { link, storeCell } from "../../parts/links.js";
+import { inMajorUnits } from "../../parts/money.js";
+import { dayFilters, inOwnZone, monthFilter, noCostsPage, reportTabs, today, wrongDaysPage, zoneFilter } from "./report-parts.js";
+
+/** @typedef {import("../../../shared/api-types.d.ts").StorePeriod} StorePeriod */
+/** @typedef {import("../../data/periods.js").Line} Line */
+/** @typedef {import("../../data/periods.js").Statement & { currency: string, withoutCost: number, storeId?: string }} Row */
+/** @typedef {import("../../parts/table.js").Column<Row>} Column */
+
+const PATH = "/reports/month";
+
+/** @type {Line[]} A statement shows these even if they are 0, and the list has a column for each. */
+const MAIN_CHANGES = ["received", "sold", "lost", "revaluation"];
+/** @type {Line[]} */
+const TRANSFERS = ["arrived", "transferredOut", "transferCancelled"];
+const OTHER_CHANGES = STORE_CHANGES.filter((line) => !MAIN_CHANGES.includes(line) && !TRANSFERS.includes(line));
+
+/** @type {(row: Row, summed: Line[]) => number} */
+const sumOf = (row, summed) => summed.reduce((sum, line) => sum + row[line], 0);
+
+/** @type {(row: Row, ...summed: Line[]) => string} */
+const balance = (row, ...summed) => number(sumOf(row, summed), minorDigits(row.currency));
+
+/** @type {(row: Row, ...summed: Line[]) => HTMLElement} */
+const change = (row, ...summed) =>
+  h("span", { "data-state": sumOf(row, summed) === 0 && "quiet" }, sumOf(row, summed) > 0 ? "+" : "", balance(row, ...summed));
+
+/** @type {(label: string, ...amounts: (string | HTMLElement)[]) => HTMLElement} */
+const tableLine = (label, ...amounts) =>
+  h(
+    "tr",
+    {},
+    h("th", { scope: "row" }, label),
+    amounts.map((amount) => h("td", { class: "number" }, amount)),
+  );
+
+/** @type {(row: Row, opening: Line, changes: readonly Line[], closing: Line) => HTMLElement} */
+function statement(row, opening, changes, closing) {
+  const shown = changes.filter((line) => row[line] !== 0 || MAIN_CHANGES.includes(line));
+  const body = [tableLine(lines[opening](), balance(row, opening)), ...shown.map((line) => tableLine(lines[line](), change(row, line)))];
+  return h("table", { class: "o-statement" }, h("tbody", {}, body, tableLine(lines[closing](), balance(row, closing))));
+}
+
+/** @type {(total: Row, categoriesUrl: string) => HTMLElement} */
+function statements(total, categoriesUrl) {
+  /** @type {(label: string, opening: Line[], closing: Line[]) => HTMLElement} */
+  const values = (label, opening, closing) => tableLine(label, balance(total, ...opening), balance(total, ...closing));
+  const titles = [text.atStart(), text.atEnd()].map((title) => h("th", { scope: "col", class: "number" }, title));
+  const value = h(
+    "table",
+    { class: "o-statement" },
+    h("thead", {}, h("tr", {}, h("td"), titles)),
+    h(
+      "tbody",
+      {},
+      values(text.inStores(), ["opening"], ["closing"]),
+      values(text.inTransit(), ["inTransitOpening"], ["inTransitClosing"]),
+      values(text.total(), ["opening", "inTransitOpening"], ["closing", "inTransitClosing"]),
+    ),
+  );
+  const hasTransit = total.inTransitOpening !== 0 || TRANSIT_CHANGES.some((line) => total[line] !== 0);
+  return sideBySide(
+    h(
+      "div",
+      { class: "o-stack" },
+      card(text.valueIn(total), value, hint(link(categoriesUrl, text.closingByCategory()))),
+      hasTransit && card(text.transitIn(total), statement(total, "inTransitOpening", TRANSIT_CHANGES, "inTransitClosing")),
+    ),
+    card(text.storesIn(total), statement(total, "opening", STORE_CHANGES, "closing")),
+  );
+}
+
+/** @type {(title: string, show: typeof balance | typeof change, ...summed: Line[]) => Column} */
+const shownColumn = (title, show, ...summed) => ({
+  title,
+  isNumber: true,
+  sortBy: (row) => sumOf(row, summed),
+  show: (row) => show(row, ...summed),
+});
+
+/** @type {(title: string, ...summed: Line[]) => Column} */
+const downloadedColumn = (title, ...summed) => ({
+  title,
+  isHidden: true,
+  value: (row) => inMajorUnits({ amountMinor: sumOf(row, summed), currency: row.currency }),
+});
+
+/** @type {(itemsUrl: (store: string) => string, hasCurrencies: boolean) => Column[]} */
+const columns = (itemsUrl, hasCurrencies) => [
+  {
+    title: common.store(),
+    value: ({ storeId }) => storeId ?? text.total(),
+    sortBy: ({ storeId = "" }) => storeName(storeId),
+    show: ({ storeId, withoutCost }) =>
+      storeId === undefined
+        ? text.total()
+        : [
+            storeCell(storeId, itemsUrl(storeId)),
+            withoutCost > 0 && h("small", { class: "o-below" }, `${insight.withoutCost()}: ${number(withoutCost)}`),
+          ],
+  },
+  { title: common.name(), value: ({ storeId = "" }) => recordOf(storeId)?.name, isHidden: true },
+  { title: common.currency(), value: ({ currency }) => currency, isHidden: !hasCurrencies },
+  shownColumn(lines.opening(), balance, "opening"),
+  shownColumn(lines.received(), change, "received"),
+  shownColumn(lines.sold(), change, "sold"),
+  shownColumn(lines.lost(), change, "lost"),
+  shownColumn(text.transfers(), change, ...TRANSFERS),
+  shownColumn(insight.otherChanges(), change, ...OTHER_CHANGES),
+  shownColumn(lines.revaluation(), change, "revaluation"),
+  shownColumn(lines.closing(), balance, "closing"),
+  shownColumn(text.inTransit(), balance, "inTransitClosing"),
+  .../** @type {Line[]} */ (["opening", ...STORE_CHANGES, "closing", "inTransitOpening", ...TRANSIT_CHANGES, "inTransitClosing"]).map(
+    (line) => downloadedColumn(lines[line](), line),
+  ),
+  downloadedColumn(text.totalWithTransit(), "closing", "inTransitClosing"),
+  { title: insight.withoutCost(), value: ({ withoutCost }) => withoutCost, isHidden: true },
+];
+
+/**
+ * One row for each currency, of which the first counts the items without a cost. A store that has only such items gets `fallbackCurrency`.
+ * @type {(parts: StorePeriod[], storeId?: string, fallbackCurrency?: string) => Row[]}
+ */
+function rowsOf(parts, storeId, fallbackCurrency) {
+  const values = parts.flatMap((part) => part.values);
+  const withoutCost = parts.reduce((sum, part) => sum + part.itemsWithoutCost, 0);
+  const currencies = new Set(values.map(({ currency }) => currency));
+  if (currencies.size === 0 && withoutCost > 0 && fallbackCurrency) currencies.add(fallbackCurrency);
+  return [...currencies]
+    .sort()
+    .map((currency, position) => ({ ...sumOfPeriod(values, currency), currency, storeId, withoutCost: position === 0 ? withoutCost : 0 }));
+}
+
+/** @type {import("../../app/router.js").Screen} */
+export async function monthScreen({ query }) {
+  if (hasVersion9() && !seesCosts()) return noCostsPage(PATH, query);
+  const refusal = wrongDaysPage(PATH, query);
+  if (refusal) return refusal;
+  const storeId = query.get("store") ?? "";
+  const days = query.get("from") || query.get("to") ? { from: query.get("from"), to: query.get("to") } : monthOf(today(), 1);
+  /** @type {Omit<import("../../../shared/api-types.d.ts").PeriodReport, "stores" | "next">} */
+  let period = { from: "", to: "", timeZone: "" };
+  /** @type {StorePeriod[]} A large store has several. */
+  const parts = await inOwnZone((timeZone) => {
+    const source = listOf("/report/period", "stores", { storeId, ...days, timeZone }, "after", (found) => (period = found));
+    return readAll(source, Infinity);
+  });
+  const { from, to, timeZone, ledgerStartsAt } = period;
+  const partsOf = (/** @type {string} */ store) => parts.filter((part) => part.storeId === store);
+  const totals = rowsOf(parts);
+  const rows = [...new Set(parts.map((part) => part.storeId))].flatMap((store) => rowsOf(partsOf(store), store, totals[0]?.currency));
+  const withoutCost = parts.reduce((sum, part) => sum + part.itemsWithoutCost, 0);
+  const zone = query.get("zone");
+  const [filter, list] = await Promise.all([
+    storeFilter(storeId),
+    listCard({
+      name: "month-end",
+      subject: () => [storeId, from, to],
+      title: totals.length === 1 ? text.byStoreIn(totals[0]) : insight.byStore(),
+      about: text.byStoreAbout(),
+      source: rows,
+      totals,
+      // A printout must have every store.
+      pageSize: rows.length,
+      columns: columns((store) => url("/reports/items", { store, from, to, zone }), totals.length > 1),
+    }),
+  ]);
+  const scope = storeId ? [userText(storeName(storeId)), " · "] : [];
+  return page(
+    text.monthEnd(),
+    { detail: [...scope, `${dayRange(from, to)} · ${timeZone}`], actions: [action("print", documents.print(), () => print())] },
+    reportTabs(PATH, query),
+    filterBar(monthFilter(period), ...dayFilters(period), filter, zoneFilter(timeZone)),
+    !hasVersion10() && banner("warn", text.needsUpgrade()),
+    ledgerStartsAt ? banner("warn", insight.trimmedIntoOpening({ time: dateTime(ledgerStartsAt) })) : null,
+    withoutCost > 0 && banner("warn", text.withoutCost({ count: withoutCost })),
+    ...totals.map((total) => statements(total, url("/reports/stock-value", { store: storeId, at: to, zone }))),
+    totals.length > 0 ? list : h("div", { class: "o-card" }, emptyState("", text.nothingValued())),
+    totals.length > 0 && hint(text.explained()),
+  );
+}

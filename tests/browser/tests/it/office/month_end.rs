@@ -1,0 +1,97 @@
+//! An accountant closes last month after a cost has changed, with goods in transit between two stores.
+
+use holdfast_kit::scenario::requests::{create, put};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office};
+use serde_json::{Value, json};
+
+use super::desk::Desk;
+
+/// The last day of the month before last, the first and last days of last month, and the first of this one.
+const DAYS: &str = "
+    const now = new Date();
+    const day = (months, date) => new Date(Date.UTC(now.getFullYear(), now.getMonth() + months, date)).toISOString().slice(0, 10);
+    return [day(-1, 0), day(-1, 1), day(0, 0), day(0, 1)];";
+
+async fn trade(admin: &Http, [before, first, last]: [&str; 3]) {
+    let cost = |cents: u64| json!({"cost": {"amountMinor": cents, "currency": "EUR"}});
+    let book = async |path: &str, day: &str, mut body: Value| {
+        body["occurredAt"] = json!(format!("{day}T12:00:00Z"));
+        let response = admin.post(path, body).await;
+        assert!(response.body.get("code").is_none(), "{path}: {}", response.body);
+        response.body
+    };
+    put(admin, "/catalog/OIL", cost(635)).await.expect(200);
+    for (store, day, counted) in [("Centro", first, 100), ("Norte", before, 40)] {
+        create(admin, store, "OIL", 0).await;
+        book(&format!("/inventory/{store}/items/OIL/count"), day, json!({"counted": counted})).await;
+    }
+    create(admin, "Centro", "BAG", 0).await;
+    book("/inventory/Centro/items/BAG/receive", last, json!({"qty": 5})).await;
+    book("/inventory/Centro/items/OIL/sale", last, json!({"qty": 30})).await;
+    book("/inventory/Centro/items/OIL/adjust", last, json!({"delta": -2, "reason": "waste: Damaged"})).await;
+    let shipment =
+        |qty: u64| json!({"itemId": "OIL", "fromStoreId": "Centro", "toStoreId": "Norte", "qty": qty});
+    book("/transfers", last, shipment(12)).await;
+    let mistake = book("/transfers", last, shipment(6)).await;
+    book(&format!("/transfers/{}/cancel", mistake["transferId"].as_str().unwrap()), last, json!({})).await;
+    put(admin, "/catalog/OIL", cost(790)).await.expect(200);
+    book("/inventory/Centro/items/OIL/receive", last, json!({"qty": 24})).await;
+}
+
+/// Downloads a list, and returns the cells of the row that starts with `first`, without those that are 0 or empty.
+async fn downloaded(desk: &Desk, list: &str, first: [&str; 2]) -> String {
+    let rows = desk.download(list).await;
+    let row = rows.iter().find(|row| row[..2] == first).unwrap_or_else(|| panic!("{rows:?}"));
+    let cells = rows[0].iter().zip(row).skip(2).filter(|(_, cell)| !["", "0"].contains(&cell.as_str()));
+    Vec::from_iter(cells.map(|(title, cell)| format!("{title} {cell}"))).join("; ")
+}
+
+#[tokio::test]
+async fn a_closed_month_adds_up_at_the_costs_of_its_time() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let (admin, office) = (cluster.leader_http().await, Office::start(&cluster, &[]).await);
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    desk.browser.command("Emulation.setTimezoneOverride", json!({"timezoneId": "Europe/Madrid"})).await;
+    desk.open("/").await;
+    let [before, first, last, next]: [String; 4] =
+        serde_json::from_value(desk.browser.run(DAYS).await).unwrap();
+    trade(&admin, [&before, &first, &last]).await;
+    desk.sign_in(ADMIN_KEY).await;
+
+    desk.open(&format!("/reports/month?from={first}&to={last}")).await;
+    let statement = "Opening value254.00Opening stock entered+635.00Purchases+152.40Sales, at cost−190.50Losses−12.70\
+        To other stores−114.30Cancelled transfers+38.10Revaluation0.00Closing value762.00";
+    desk.sees(".o-statement", statement).await;
+    desk.sees(".o-statement", "In stores254.00762.00In transit0.0076.20Total254.00838.20").await;
+    desk.sees(".o-banner", "1 item has no cost").await;
+    desk.sees("tbody tr", "Norte254.000.000.000.000.000.000.00254.0076.20").await;
+    desk.sees("tfoot", "Total254.00+152.40−190.50−12.70−76.20+635.000.00762.0076.20").await;
+    desk.inspect("month-end").await;
+    assert_eq!(
+        downloaded(&desk, "month-end", ["Total", ""]).await,
+        "Currency EUR; Opening value 254; Opening stock entered 635; Purchases 152.4; Sales, at cost -190.5; Losses -12.7; \
+         To other stores -114.3; Cancelled transfers 38.1; Closing value 762; Shipped, less arrived or cancelled 76.2; \
+         In transit at the end 76.2; Total with goods in transit 838.2; Without a cost 1"
+    );
+
+    desk.follow("Centro").await;
+    desk.sees("tbody tr", "To other stores: −18Cancelled transfers: +6Opening stock entered: +100").await;
+    assert_eq!(
+        downloaded(&desk, "item-balances", ["Centro", "OIL"]).await,
+        "Received 24; To other stores 18; Cancelled transfers 6; Sold 30; Lost 2; Opening stock entered 100; Closing 80; \
+         Closing, at cost 508; Closing, at cost: Currency EUR; Lost, at cost 12.7; Lost, at cost: Currency EUR"
+    );
+    desk.follow("OIL").await;
+    desk.sees("tbody tr", "Transfer cancelled").await;
+    desk.sees("tbody tr", "Opening stock").await;
+
+    desk.open(&format!("/reports/stock-value?at={last}")).await;
+    desk.sees(
+        ".o-figures",
+        "Value at cost762.00 EURIn transit76.20 EURTotal with goods in transit838.20 EUR",
+    )
+    .await;
+    desk.open(&format!("/reports/month?from={next}")).await;
+    desk.sees(".o-statement", "Revaluation+186.00Closing value948.00").await;
+    desk.sees(".o-statement", "Total838.201,042.80").await;
+}
