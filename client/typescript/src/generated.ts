@@ -240,7 +240,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -337,6 +337,8 @@ export interface components {
       correction?: boolean;
       /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
       cost?: ItemCost | null;
+      /** The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed cost applies from now. Needs model version 10. */
+      costFrom?: string | null;
       /** If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
       /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
@@ -362,6 +364,8 @@ export interface components {
       components: CatalogComponent[];
       /** The current cost. A limited role and a store's copy do not get it. */
       cost?: ItemCost | null;
+      /** Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden. */
+      costHistory?: DatedCost[];
       /** The item. */
       itemId: ItemId;
       /** Present while the item has a launch of its own. */
@@ -370,6 +374,8 @@ export interface components {
       mergedInto?: ItemId | null;
       /** The name, or null if it has none. */
       name: ItemName | null;
+      /** In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components make. Untracked and merged items have none. */
+      onHand?: number | null;
       /** Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component. */
       stopSale?: StopSale | null;
       /** Who supplies it. */
@@ -427,7 +433,7 @@ export interface components {
       negativeItems: number;
       /** The quantities by unit. */
       onHand: UnitTotal[];
-      /** The value by currency. Goods in transit belong to no store, and are left out. */
+      /** The value by currency. */
       value: Money[];
     };
     /** Records that a dispute was won. The refunds that its chargeback withdrew become due again. */
@@ -450,6 +456,8 @@ export interface components {
       ifOpenQty?: number | null;
       /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
       ifVersion?: number | null;
+      /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before. */
+      occurredAt?: string | null;
       /** The reason for the shortfall. */
       reason: Reason;
     };
@@ -610,6 +618,13 @@ export interface components {
     Currency: string;
     /** A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked. */
     Cursor: string;
+    /** One of an item's costs, which applied until the next. */
+    DatedCost: {
+      /** The cost. Absent if it was removed at that time. */
+      cost?: ItemCost | null;
+      /** The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970. */
+      from: string;
+    };
     /** The quantity that is expected at one time. */
     DatedQuantity: {
       /** When they are expected, in RFC 3339. Absent if the sender stated no time. */
@@ -1066,7 +1081,7 @@ export interface components {
       /** The number of units that one scan stands for, such as 12 for a case. The default is 1. */
       qty?: Quantity | null;
     };
-    /** The current cost of a piece, or of one whole unit such as a kilogram. */
+    /** The cost of a piece, or of one whole unit such as a kilogram. */
     ItemCost: {
       /** The amount in minor units, such as cents. */
       amountMinor: number;
@@ -1088,26 +1103,30 @@ export interface components {
     ItemMovements: {
       /** Its category. */
       category?: Reference | null;
-      /** The units on hand after the last day. */
+      /** The stock on hand after the last day. */
       closing: number;
-      /** `closing` at the current cost. Absent if the item has none, or the caller's role is limited. */
+      /** `closing` at the cost of the last day's end. Absent if the item has none, or the caller's role is limited. */
       closingValue?: Money | null;
       /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
       corrected: number;
-      /** Units that counts found beyond the records. */
+      /** Stock that counts found beyond the records. */
       found: number;
       /** The item. */
       itemId: ItemId;
       /** Waste, write-offs, negative adjustments and units missing at counts. */
       lost: number;
-      /** Units that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+      /** Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
       lostInTransit: number;
-      /** `lost` and `lostInTransit` at the current cost. Absent in the same cases. */
+      /** `lost` and `lostInTransit`, each loss at the cost of its time. Absent in the same cases. */
       lostValue?: Money | null;
       /** Its name in the catalog. */
       name?: ItemName | null;
-      /** The units on hand before the first day. */
+      /** The stock on hand before the first day. */
       opening: number;
+      /** The part of `corrected` with which new rows began. */
+      openingStock: number;
+      /** The losses of a time when the cost had another currency than `lostValue`. Absent if there are none. */
+      otherLostValues?: Money[];
       /** Deliveries from suppliers. */
       received: number;
       /** Returns from customers. */
@@ -1116,6 +1135,8 @@ export interface components {
       sold: number;
       /** Returns to suppliers. */
       toSupplier: number;
+      /** The part of `transferredIn` that came back from the store's own cancelled transfers. */
+      transferCancelled: number;
       /** Arrivals from other stores, and cancelled transfers. */
       transferredIn: number;
       /** Shipments to other stores. */
@@ -1292,11 +1313,13 @@ export interface components {
       itemId: ItemId;
       /** Its name in the catalog. */
       name?: ItemName | null;
+      /** The losses of a time when the cost had another currency than `value`. Absent if there are none. */
+      otherValues?: Money[];
       /** The lost quantity, as it is stocked. */
       qty: number;
       /** The unit of its quantity, if that is not whole pieces. */
       unit?: Unit | null;
-      /** Its value at the current cost, if the item has one. */
+      /** Its value, with each loss at the cost of its time, if the item has one. */
       value?: Money | null;
     };
     /** The response to creating an API key. */
@@ -1409,7 +1432,7 @@ export interface components {
       qty: number;
       /** A free-text reason. */
       reason?: string | null;
-      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes. */
+      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes. */
       reasonCode?: string | null;
       /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
       receiptKind?: string | null;
@@ -1814,6 +1837,8 @@ export interface components {
       owner: string | null;
       /** When the payment that is not `partial` was accepted, in RFC 3339. */
       paidAt?: string | null;
+      /** True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent. */
+      paymentDue?: boolean;
       /** The order's payments, in the order in which they were first reported. */
       payments: Payment[];
       /** The stores that have picked all of their open units. Absent if there are none. */
@@ -1858,6 +1883,8 @@ export interface components {
       removed: OrderUnits[];
       /** The sequence number of the order event that recorded it. */
       seq: number;
+      /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model version 10. */
+      weighed?: OrderUnits[];
     };
     /** A ledger record of one change to one order. */
     OrderEvent: {
@@ -2000,6 +2027,62 @@ export interface components {
     };
     /** The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     PaymentId: string;
+    /** One page of the stores' opening values, movements and closing values in a period. */
+    PeriodReport: {
+      /** The first day, such as `2026-12-01`. */
+      from: string;
+      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`. */
+      ledgerStartsAt?: string | null;
+      /** The value of `after` for the next page, or null on the last page. */
+      next: string | null;
+      /** The stores, ordered by id. A large store can continue on the next page, so add up the entries with one `storeId`. */
+      stores: StorePeriod[];
+      /** The time zone of the days. */
+      timeZone: string;
+      /** The last day. */
+      to: string;
+    };
+    /** A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening + received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing. For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing. */
+    PeriodValue: {
+      /** The stock on hand after the last day. */
+      closing: number;
+      /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
+      corrected: number;
+      /** The ISO 4217 code of the currency. */
+      currency: Currency;
+      /** Stock that counts found beyond the records. */
+      found: number;
+      /** The goods on their way to the store after the last day. */
+      inTransitClosing: number;
+      /** The goods on their way to the store before the first day. */
+      inTransitOpening: number;
+      /** The change in the value of those goods that comes from changed costs. */
+      inTransitRevaluation: number;
+      /** Waste, write-offs, negative adjustments and units missing at counts. */
+      lost: number;
+      /** Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+      lostInTransit: number;
+      /** The stock on hand before the first day. */
+      opening: number;
+      /** The part of `corrected` with which new rows began. */
+      openingStock: number;
+      /** Deliveries from suppliers. */
+      received: number;
+      /** Returns from customers. */
+      returned: number;
+      /** The change in the value of the stock on hand that comes from changed costs. */
+      revaluation: number;
+      /** Sales and hand-overs. */
+      sold: number;
+      /** Returns to suppliers. */
+      toSupplier: number;
+      /** The part of `transferredIn` that came back from the store's own cancelled transfers. */
+      transferCancelled: number;
+      /** Arrivals from other stores, and cancelled transfers. */
+      transferredIn: number;
+      /** Shipments to other stores. */
+      transferredOut: number;
+    };
     /** The picked units of one row. */
     PickLine: {
       /** If given, the request is refused unless this many units of the row are picked so far. */
@@ -2260,6 +2343,8 @@ export interface components {
     };
     /** The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry. */
     RecordedValues: {
+      /** The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone. */
+      costSince?: string | null;
       /** The catalog entry. */
       entry?: CatalogItem | null;
       /** The row's settings. */
@@ -2465,6 +2550,8 @@ export interface components {
       lostValue?: Money[];
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
+      /** The pieces that were sold or handed over. A line of a weighed or measured item counts as one. */
+      soldItems: number;
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
     };
@@ -2484,6 +2571,8 @@ export interface components {
       lostUnits: number;
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
+      /** The pieces that were sold or handed over. A line of a weighed or measured item counts as one. */
+      soldItems: number;
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
     };
@@ -2518,6 +2607,8 @@ export interface components {
       lostValue?: Money[];
       /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
+      /** The pieces that were sold or handed over. A line of a weighed or measured item counts as one. */
+      soldItems: number;
       /** The store. */
       storeId: string;
       /** The part of `broken` for which the buyer got another item. */
@@ -2639,7 +2730,7 @@ export interface components {
         response: Hold;
       };
       "GET /catalog": {
-        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; category?: Reference; supplier?: Reference; attribute?: string[]; stopped?: boolean; contains?: ItemName; uncataloged?: boolean; rowless?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { code?: Code; q?: ItemName; storeId?: StoreId; itemId?: string[]; kits?: boolean; category?: Reference; supplier?: Reference; attribute?: string[]; stopped?: boolean; contains?: ItemName; withOnHand?: boolean; uncataloged?: boolean; rowless?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: CatalogPage;
       };
       "DELETE /catalog/{itemId}": {
@@ -2824,12 +2915,12 @@ export interface components {
         response: Hold;
       };
       "GET /inventory": {
-        query?: { after?: StoreId; limit?: number; consistency?: Consistency; };
+        query?: { withLowOrSoldOut?: boolean; after?: StoreId; limit?: number; consistency?: Consistency; };
         response: StockedStorePage;
       };
       "GET /inventory/{storeId}/items": {
         path: { storeId: StoreId; };
-        query?: { prefix?: string; contains?: ItemName; lowStock?: boolean; oversold?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { prefix?: string; contains?: ItemName; lowStock?: boolean; lowOrSoldOut?: boolean; oversold?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: RowPage;
       };
       "DELETE /inventory/{storeId}/items/{itemId}": {
@@ -2928,7 +3019,7 @@ export interface components {
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
       "GET /movements": {
-        query?: { after?: number; before?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; runId?: RunId; orderEvents?: boolean; actor?: Actor; staff?: Description; limit?: number; consistency?: Consistency; };
+        query?: { after?: number; before?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; documentNumber?: Reference; runId?: RunId; orderEvents?: boolean; actor?: Actor; staff?: Description; limit?: number; consistency?: Consistency; };
         response: MovementPage;
       };
       "POST /movements/{seq}/reverse": {
@@ -2942,7 +3033,7 @@ export interface components {
       };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
-        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE" | "REFUND_HELD"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; contains?: ItemName; order?: "oldest" | "newest"; since?: string; until?: string; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE" | "REFUND_HELD"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; paymentDue?: boolean; contains?: ItemName; order?: "oldest" | "newest"; since?: string; until?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: OrderPage;
       };
       "POST /orders": { body: PlaceOrder; response: Order; };
@@ -3046,8 +3137,12 @@ export interface components {
         query: { storeId: StoreId; from?: string; to?: string; timeZone?: string; category?: Reference; after?: number; limit?: number; consistency?: Consistency; };
         response: ItemReport;
       };
+      "GET /report/period": {
+        query?: { storeId?: StoreId; from?: string; to?: string; timeZone?: string; after?: string; limit?: number; consistency?: Consistency; };
+        response: PeriodReport;
+      };
       "GET /report/stock-value": {
-        query?: { storeId?: StoreId; after?: StoreId; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; after?: StoreId; at?: string; timeZone?: string; limit?: number; consistency?: Consistency; };
         response: StockValueReport;
       };
       "GET /runs/{runId}": {
@@ -3175,7 +3270,7 @@ export interface components {
         response: Subscription;
       };
       "GET /transfers": {
-        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED" | "REQUESTED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; contains?: ItemName; order?: "oldest" | "newest"; since?: string; until?: string; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; source?: "SUPPLIER" | "STORE"; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED" | "REQUESTED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; contains?: ItemName; order?: "oldest" | "newest"; since?: string; until?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: TransferPage;
       };
       "POST /transfers": { body: NewTransfer; response: Transfer; };
@@ -3745,8 +3840,25 @@ export interface components {
     };
     /** Why an open order still has units in a store that has closed. - `AWAITING_REROUTE`: Another store can supply it, and the next reroute moves it. - `NOT_REROUTABLE`: It was placed without permission to move, as for a collection. - `UNPAID`: It is not paid yet, and moves once it is. - `PICKED`: The store has picked its units. - `SALE_STOPPED`: The sale of one of its items is stopped. - `NO_STOCK`: No open store of its group has the goods. */
     StayReason: "AWAITING_REROUTE" | "NOT_REROUTABLE" | "UNPAID" | "PICKED" | "SALE_STOPPED" | "NO_STOCK";
+    /** The stock on hand of some rows, at the costs of the report's time. */
+    StockValue: {
+      /** The rows whose balance is not 0. */
+      items: number;
+      /** Those of them that have no cost, and so are missing from `value`. */
+      itemsWithoutCost: number;
+      /** Those of them whose balance is negative, which lowers `value`. */
+      negativeItems: number;
+      /** The quantities by unit. */
+      onHand: UnitTotal[];
+      /** The value by currency. */
+      value: Money[];
+    };
     /** The value of the stock of some stores. */
     StockValueReport: {
+      /** The time of the value, in RFC 3339, if the request named one. */
+      at?: string | null;
+      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time. */
+      ledgerStartsAt?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: StoreId | null;
       /** The stores, ordered by id. A page can be short, and still have a `next`. */
@@ -3754,6 +3866,8 @@ export interface components {
     };
     /** A store that has rows or a record. */
     StockedStore: {
+      /** The number of rows that its list has with `lowOrSoldOut=true`. Only a list with `withLowOrSoldOut=true` has it. */
+      lowOrSoldOut?: number | null;
       /** The name that people know it by. */
       name?: ItemName | null;
       /** The start of its current or next pause, in RFC 3339. */
@@ -3851,7 +3965,7 @@ export interface components {
       unit?: Unit | null;
       /** What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does. */
       variance?: number | null;
-      /** `variance` at the item's current cost. Absent if it has none, or the caller's role is limited. */
+      /** `variance` at the item's cost when it was counted. Absent if it has none, or the caller's role is limited. */
       varianceValue?: Money | null;
     };
     /** One page of stocktakes. */
@@ -4043,6 +4157,15 @@ export interface components {
       /** The orders, oldest first. */
       orders: StoreOrder[];
     };
+    /** One store's period in money. */
+    StorePeriod: {
+      /** The items that have stock or movements without a cost, which are missing from `values`. */
+      itemsWithoutCost: number;
+      /** The store. */
+      storeId: StoreId;
+      /** The figures, in the order of their currencies' codes. */
+      values: PeriodValue[];
+    };
     /** A store's record, and what the cluster knows from its heartbeats. */
     StoreStatus: {
       /** In reads only: what its agent reported about itself and its till in the last heartbeat. */
@@ -4101,6 +4224,8 @@ export interface components {
     StoreValue: {
       /** Its categories by name, and last the items that have none. */
       categories: CategoryValue[];
+      /** The goods that other stores have shipped to it, and that have not arrived. They are no part of `value`. */
+      inTransit: StockValue;
       /** The rows whose balance is not 0. */
       items: number;
       /** Those of them that have no cost, and so are missing from `value`. */
@@ -4111,7 +4236,7 @@ export interface components {
       onHand: UnitTotal[];
       /** The store. */
       storeId: StoreId;
-      /** The value by currency. Goods in transit belong to no store, and are left out. */
+      /** The value by currency. */
       value: Money[];
     };
     /** How a group chooses among stores that can supply equally many lines. */
@@ -4444,6 +4569,7 @@ export type CounterReport = components['schemas']['CounterReport'];
 export type CounterStatus = components['schemas']['CounterStatus'];
 export type Currency = components['schemas']['Currency'];
 export type Cursor = components['schemas']['Cursor'];
+export type DatedCost = components['schemas']['DatedCost'];
 export type DatedQuantity = components['schemas']['DatedQuantity'];
 export type DeadLetter = components['schemas']['DeadLetter'];
 export type DeadLetterCounts = components['schemas']['DeadLetterCounts'];
@@ -4570,6 +4696,8 @@ export type Owner = components['schemas']['Owner'];
 export type PayOrder = components['schemas']['PayOrder'];
 export type Payment = components['schemas']['Payment'];
 export type PaymentId = components['schemas']['PaymentId'];
+export type PeriodReport = components['schemas']['PeriodReport'];
+export type PeriodValue = components['schemas']['PeriodValue'];
 export type PickLine = components['schemas']['PickLine'];
 export type Place = components['schemas']['Place'];
 export type PlaceOrder = components['schemas']['PlaceOrder'];
@@ -4651,6 +4779,7 @@ export type StateBody = components['schemas']['StateBody'];
 export type StatePage = components['schemas']['StatePage'];
 export type Status = components['schemas']['Status'];
 export type StayReason = components['schemas']['StayReason'];
+export type StockValue = components['schemas']['StockValue'];
 export type StockValueReport = components['schemas']['StockValueReport'];
 export type StockedStore = components['schemas']['StockedStore'];
 export type StockedStorePage = components['schemas']['StockedStorePage'];
@@ -4671,6 +4800,7 @@ export type StoreEvent = components['schemas']['StoreEvent'];
 export type StoreId = components['schemas']['StoreId'];
 export type StoreOrder = components['schemas']['StoreOrder'];
 export type StoreOrderPage = components['schemas']['StoreOrderPage'];
+export type StorePeriod = components['schemas']['StorePeriod'];
 export type StoreStatus = components['schemas']['StoreStatus'];
 export type StoreStatusPage = components['schemas']['StoreStatusPage'];
 export type StoreValue = components['schemas']['StoreValue'];

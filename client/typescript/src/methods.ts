@@ -580,9 +580,21 @@ export class Methods extends BaseClient {
     return this.read("GET /report", { query }, options);
   }
 
-  /** Iterates by id over the caller's stores, with the value of their stock by category. */
+  /**
+   * Iterates by id over the caller's stores, with the value of their stock by category. `at` is a past time in RFC
+   * 3339, or a date for the end of that day.
+   */
   stockValue(query: ListQuery<"GET /report/stock-value"> = {}, options?: ReadOptions): Paginated<api.StoreValue, api.StockValueReport> {
     return this.list("GET /report/stock-value", { query }, (page) => page.stores, options);
+  }
+
+  /**
+   * Iterates by id over the caller's stores, with their opening values, movements, revaluation and closing values
+   * in a period. Add up the entries of a store that has several. State both days, or midnight can move the period
+   * between two pages.
+   */
+  periodReport(query: ListQuery<"GET /report/period"> = {}, options?: ReadOptions): Paginated<api.StorePeriod, api.PeriodReport> {
+    return this.list("GET /report/period", { query }, (page) => page.stores, options);
   }
 
   /**

@@ -564,6 +564,8 @@ class BatchCommandCloseTransfer(TypedDict):
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
     op: ReadOnly[Literal["closeTransfer"]]
     reason: ReadOnly[Reason]
     """The reason for the shortfall."""
@@ -716,6 +718,19 @@ class ChargebackReversal(TypedDict):
     """If given, the request is refused unless this is still the order's `version`."""
     paymentId: ReadOnly[PaymentId | UUID]
     """The payment that was charged back."""
+
+
+class Close(TypedDict):
+    """Closes a transfer whose remaining units will not arrive."""
+
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are in transit."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
+    reason: ReadOnly[Reason]
+    """The reason for the shortfall."""
 
 
 class CommitOrder(TypedDict):
@@ -1769,6 +1784,11 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
     """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    costFrom: ReadOnly[NotRequired[str | datetime | None]]
+    """
+    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
+    cost applies from now. Needs model version 10.
+    """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -1989,6 +2009,11 @@ class CatalogEntry(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
     """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    costFrom: ReadOnly[NotRequired[str | datetime | None]]
+    """
+    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
+    cost applies from now. Needs model version 10.
+    """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: ReadOnly[NotRequired[bool]]

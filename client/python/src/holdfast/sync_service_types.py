@@ -356,7 +356,7 @@ class IncomingTransfer(TypedDict):
 
 @final
 class ItemCost(TypedDict):
-    """The current cost of a piece, or of one whole unit such as a kilogram."""
+    """The cost of a piece, or of one whole unit such as a kilogram."""
 
     amountMinor: int
     """The amount in minor units, such as cents."""
@@ -504,7 +504,8 @@ class Movement(TypedDict):
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
     `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
     of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
+    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
+    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
@@ -983,60 +984,6 @@ class CatalogComponent(TypedDict):
 
 
 @final
-class CatalogItem(TypedDict):
-    """An item's catalog entry."""
-
-    attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour."""
-    category: NotRequired[Reference | None]
-    """The group of goods that it belongs to."""
-    codes: list[CatalogCode]
-    """The barcodes, as they were put."""
-    components: list[CatalogComponent]
-    """The contents of a kit. It is empty for an item that is stocked itself."""
-    cost: NotRequired[ItemCost | None]
-    """The current cost. A limited role and a store's copy do not get it."""
-    itemId: ItemId
-    """The item."""
-    launch: NotRequired[Launch | None]
-    """Present while the item has a launch of its own."""
-    mergedInto: NotRequired[ItemId | None]
-    """If the id is an alias, the item into which it was merged."""
-    name: ItemName | None
-    """The name, or null if it has none."""
-    stopSale: NotRequired[StopSale | None]
-    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
-    supplier: NotRequired[Reference | None]
-    """Who supplies it."""
-    tracked: NotRequired[bool]
-    """False if the item's events move nothing, and otherwise absent."""
-    uncataloged: NotRequired[bool]
-    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
-    unit: NotRequired[Unit | None]
-    """How files, tills and pages state the item's quantities, if not as whole pieces."""
-    version: NotRequired[int | None]
-    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
-
-
-@final
-class CatalogPage(TypedDict):
-    """One page of catalog entries."""
-
-    codeQty: NotRequired[Quantity | None]
-    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
-    items: list[CatalogItem]
-    """The entries, in the order in which they were first put."""
-    kitsDigest: NotRequired[str | None]
-    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries."""
-    weightRequired: NotRequired[bool]
-    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
-
-
-@final
 class ClusterPosition(TypedDict):
     """What a store needs to know of the cluster to keep its clock and its copies current."""
 
@@ -1048,6 +995,15 @@ class ClusterPosition(TypedDict):
     """The responding node's wall clock, in RFC 3339."""
     seq: int
     """The sequence number of the last ledger record."""
+
+
+DatedCost = TypedDict(
+    "DatedCost",
+    {
+        "cost": NotRequired[ItemCost | None],
+        "from": str,
+    },
+)
 
 
 @final
@@ -1571,6 +1527,67 @@ class AgentReport(TypedDict):
     """A hash of its settings, which is equal for stores that are set up alike."""
     version: NotRequired[Reference | None]
     """The agent's release."""
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. A limited role and a store's copy do not get it."""
+    costHistory: NotRequired[list[DatedCost]]
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden."""
+    itemId: ItemId
+    """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+    onHand: NotRequired[int | None]
+    """
+    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
+    make. Untracked and merged items have none.
+    """
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    uncataloged: NotRequired[bool]
+    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    kitsDigest: NotRequired[str | None]
+    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final

@@ -595,7 +595,7 @@ class IncomingTransfer(TypedDict):
 
 @final
 class ItemCost(TypedDict):
-    """The current cost of a piece, or of one whole unit such as a kilogram."""
+    """The cost of a piece, or of one whole unit such as a kilogram."""
 
     amountMinor: int
     """The amount in minor units, such as cents."""
@@ -872,7 +872,8 @@ class Movement(TypedDict):
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
     `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
     of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer. Otherwise the code of one of the store view's reasons, such as
+    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
+    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
@@ -972,6 +973,54 @@ class Payment(TypedDict):
 
 PaymentId: TypeAlias = str
 """The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+@final
+class PeriodValue(TypedDict):
+    """
+    A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening +
+    received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing.
+    For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
+    """
+
+    closing: int
+    """The stock on hand after the last day."""
+    corrected: int
+    """Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+    found: int
+    """Stock that counts found beyond the records."""
+    inTransitClosing: int
+    """The goods on their way to the store after the last day."""
+    inTransitOpening: int
+    """The goods on their way to the store before the first day."""
+    inTransitRevaluation: int
+    """The change in the value of those goods that comes from changed costs."""
+    lost: int
+    """Waste, write-offs, negative adjustments and units missing at counts."""
+    lostInTransit: int
+    """Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance."""
+    opening: int
+    """The stock on hand before the first day."""
+    openingStock: int
+    """The part of `corrected` with which new rows began."""
+    received: int
+    """Deliveries from suppliers."""
+    returned: int
+    """Returns from customers."""
+    revaluation: int
+    """The change in the value of the stock on hand that comes from changed costs."""
+    sold: int
+    """Sales and hand-overs."""
+    toSupplier: int
+    """Returns to suppliers."""
+    transferCancelled: int
+    """The part of `transferredIn` that came back from the store's own cancelled transfers."""
+    transferredIn: int
+    """Arrivals from other stores, and cancelled transfers."""
+    transferredOut: int
+    """Shipments to other stores."""
 
 
 Place: TypeAlias = str
@@ -1160,6 +1209,8 @@ class ReportFigures(TypedDict):
     """
     moved: int
     """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
+    soldItems: int
+    """The pieces that were sold or handed over. A line of a weighed or measured item counts as one."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
 
@@ -1611,6 +1662,18 @@ class StoreOrderPage(TypedDict):
     """The value of `after` for the next page, or null on the last page."""
     orders: list[StoreOrder]
     """The orders, oldest first."""
+
+
+@final
+class StorePeriod(TypedDict):
+    """One store's period in money."""
+
+    itemsWithoutCost: int
+    """The items that have stock or movements without a cost, which are missing from `values`."""
+    storeId: StoreId
+    """The store."""
+    values: list[PeriodValue]
+    """The figures, in the order of their currencies' codes."""
 
 
 @final
@@ -2592,6 +2655,8 @@ class BatchCommandCloseTransfer(TypedDict):
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    occurredAt: NotRequired[str | None]
+    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
@@ -2780,65 +2845,11 @@ class CatalogComponent(TypedDict):
 
 
 @final
-class CatalogItem(TypedDict):
-    """An item's catalog entry."""
-
-    attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour."""
-    category: NotRequired[Reference | None]
-    """The group of goods that it belongs to."""
-    codes: list[CatalogCode]
-    """The barcodes, as they were put."""
-    components: list[CatalogComponent]
-    """The contents of a kit. It is empty for an item that is stocked itself."""
-    cost: NotRequired[ItemCost | None]
-    """The current cost. A limited role and a store's copy do not get it."""
-    itemId: ItemId
-    """The item."""
-    launch: NotRequired[Launch | None]
-    """Present while the item has a launch of its own."""
-    mergedInto: NotRequired[ItemId | None]
-    """If the id is an alias, the item into which it was merged."""
-    name: ItemName | None
-    """The name, or null if it has none."""
-    stopSale: NotRequired[StopSale | None]
-    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
-    supplier: NotRequired[Reference | None]
-    """Who supplies it."""
-    tracked: NotRequired[bool]
-    """False if the item's events move nothing, and otherwise absent."""
-    uncataloged: NotRequired[bool]
-    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
-    unit: NotRequired[Unit | None]
-    """How files, tills and pages state the item's quantities, if not as whole pieces."""
-    version: NotRequired[int | None]
-    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
-
-
-@final
 class CatalogItemRef(TypedDict):
     """The item whose catalog entry was deleted."""
 
     itemId: ItemId
     """The item."""
-
-
-@final
-class CatalogPage(TypedDict):
-    """One page of catalog entries."""
-
-    codeQty: NotRequired[Quantity | None]
-    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
-    items: list[CatalogItem]
-    """The entries, in the order in which they were first put."""
-    kitsDigest: NotRequired[str | None]
-    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries."""
-    weightRequired: NotRequired[bool]
-    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final
@@ -2874,7 +2885,7 @@ class CategoryValue(TypedDict):
     onHand: list[UnitTotal]
     """The quantities by unit."""
     value: list[Money]
-    """The value by currency. Goods in transit belong to no store, and are left out."""
+    """The value by currency."""
 
 
 @final
@@ -2895,6 +2906,8 @@ class Close(TypedDict):
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    occurredAt: NotRequired[str | None]
+    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
     reason: Reason
     """The reason for the shortfall."""
 
@@ -3038,6 +3051,15 @@ class CounterReport(TypedDict):
     """The name by which colleagues know it."""
     status: CounterStatus
     """How far it is."""
+
+
+DatedCost = TypedDict(
+    "DatedCost",
+    {
+        "cost": NotRequired[ItemCost | None],
+        "from": str,
+    },
+)
 
 
 @final
@@ -3325,25 +3347,29 @@ class ItemMovements(TypedDict):
     category: NotRequired[Reference | None]
     """Its category."""
     closing: int
-    """The units on hand after the last day."""
+    """The stock on hand after the last day."""
     closingValue: NotRequired[Money | None]
-    """`closing` at the current cost. Absent if the item has none, or the caller's role is limited."""
+    """`closing` at the cost of the last day's end. Absent if the item has none, or the caller's role is limited."""
     corrected: int
     """Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative."""
     found: int
-    """Units that counts found beyond the records."""
+    """Stock that counts found beyond the records."""
     itemId: ItemId
     """The item."""
     lost: int
     """Waste, write-offs, negative adjustments and units missing at counts."""
     lostInTransit: int
-    """Units that were sent to the store and never arrived. They are a loss, but were never part of its balance."""
+    """Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance."""
     lostValue: NotRequired[Money | None]
-    """`lost` and `lostInTransit` at the current cost. Absent in the same cases."""
+    """`lost` and `lostInTransit`, each loss at the cost of its time. Absent in the same cases."""
     name: NotRequired[ItemName | None]
     """Its name in the catalog."""
     opening: int
-    """The units on hand before the first day."""
+    """The stock on hand before the first day."""
+    openingStock: int
+    """The part of `corrected` with which new rows began."""
+    otherLostValues: NotRequired[list[Money]]
+    """The losses of a time when the cost had another currency than `lostValue`. Empty if there are none."""
     received: int
     """Deliveries from suppliers."""
     returned: int
@@ -3352,6 +3378,8 @@ class ItemMovements(TypedDict):
     """Sales and hand-overs."""
     toSupplier: int
     """Returns to suppliers."""
+    transferCancelled: int
+    """The part of `transferredIn` that came back from the store's own cancelled transfers."""
     transferredIn: int
     """Arrivals from other stores, and cancelled transfers."""
     transferredOut: int
@@ -3405,12 +3433,14 @@ class LostItem(TypedDict):
     """The item."""
     name: NotRequired[ItemName | None]
     """Its name in the catalog."""
+    otherValues: NotRequired[list[Money]]
+    """The losses of a time when the cost had another currency than `value`. Empty if there are none."""
     qty: int
     """The lost quantity, as it is stocked."""
     unit: NotRequired[Unit | None]
     """The unit of its quantity, if that is not whole pieces."""
     value: NotRequired[Money | None]
-    """Its value at the current cost, if the item has one."""
+    """Its value, with each loss at the cost of its time, if the item has one."""
 
 
 @final
@@ -3773,6 +3803,8 @@ class OrderEdit(TypedDict):
     """The open units that it lost."""
     seq: int
     """The sequence number of the order event that recorded it."""
+    weighed: NotRequired[list[OrderUnits]]
+    """The lines whose real weight the edit has stated, each with that weight. Empty if there are none, and before model version 10."""
 
 
 @final
@@ -3863,6 +3895,19 @@ class PayOrder(TypedDict):
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+PeriodReport = TypedDict(
+    "PeriodReport",
+    {
+        "from": str,
+        "ledgerStartsAt": NotRequired[str | None],
+        "next": str | None,
+        "stores": list[StorePeriod],
+        "timeZone": str,
+        "to": str,
+    },
+)
 
 
 @final
@@ -4090,16 +4135,6 @@ Record: TypeAlias = Movement | OrderEvent
 
 
 @final
-class RecordedValues(TypedDict):
-    """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
-
-    entry: NotRequired[CatalogItem | None]
-    """The catalog entry."""
-    row: NotRequired[RowSettings | None]
-    """The row's settings."""
-
-
-@final
 class RefundDismissal(TypedDict):
     """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
@@ -4158,6 +4193,8 @@ class ReportDay(TypedDict):
     """The value by currency. Absent if no lost item has a cost, or the caller's role is limited."""
     moved: int
     """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
+    soldItems: int
+    """The pieces that were sold or handed over. A line of a weighed or measured item counts as one."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
 
@@ -4201,6 +4238,8 @@ class ReportStore(TypedDict):
     """The value by currency. Absent if no lost item has a cost, or the caller's role is limited."""
     moved: int
     """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
+    soldItems: int
+    """The pieces that were sold or handed over. A line of a weighed or measured item counts as one."""
     storeId: str
     """The store."""
     substituted: int
@@ -4321,36 +4360,6 @@ class Run(TypedDict):
 
 
 @final
-class RunChange(TypedDict):
-    """One command's change of a row's settings or of a catalog entry."""
-
-    after: RecordedValues
-    """The values after it."""
-    before: RecordedValues
-    """The values before the command."""
-    current: RecordedValues
-    """The values now."""
-    itemId: ItemId
-    """The item."""
-    storeId: NotRequired[StoreId | None]
-    """The row's store. Absent for a catalog entry."""
-
-
-@final
-class RunChangePage(TypedDict):
-    """One page of a run's changes, oldest first. It can be short or empty and still have a `next`."""
-
-    changes: list[RunChange]
-    """The changes that the caller may see."""
-    forgotten: int
-    """The number of this page's changes that the cluster no longer keeps."""
-    next: int | None
-    """The `after` of the next page, or null on the last."""
-    total: int
-    """The number of the run's changes in all pages and stores."""
-
-
-@final
 class ScaleLabel(TypedDict):
     """The layout of the scale labels that start with one prefix."""
 
@@ -4429,9 +4438,27 @@ class SourcedLineBody(TypedDict):
 
 
 @final
+class StockValue(TypedDict):
+    """The stock on hand of some rows, at the costs of the report's time."""
+
+    items: int
+    """The rows whose balance is not 0."""
+    itemsWithoutCost: int
+    """Those of them that have no cost, and so are missing from `value`."""
+    negativeItems: int
+    """Those of them whose balance is negative, which lowers `value`."""
+    onHand: list[UnitTotal]
+    """The quantities by unit."""
+    value: list[Money]
+    """The value by currency."""
+
+
+@final
 class StockedStore(TypedDict):
     """A store that has rows or a record."""
 
+    lowOrSoldOut: NotRequired[int | None]
+    """The number of rows that its list has with `lowOrSoldOut=true`. Only a list with `withLowOrSoldOut=true` has it."""
     name: NotRequired[ItemName | None]
     """The name that people know it by."""
     pausedFrom: NotRequired[str | None]
@@ -4580,6 +4607,8 @@ class StoreValue(TypedDict):
 
     categories: list[CategoryValue]
     """Its categories by name, and last the items that have none."""
+    inTransit: StockValue
+    """The goods that other stores have shipped to it, and that have not arrived. They are no part of `value`."""
     items: int
     """The rows whose balance is not 0."""
     itemsWithoutCost: int
@@ -4591,7 +4620,7 @@ class StoreValue(TypedDict):
     storeId: StoreId
     """The store."""
     value: list[Money]
-    """The value by currency. Goods in transit belong to no store, and are left out."""
+    """The value by currency."""
 
 
 @final
@@ -5044,6 +5073,11 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: NotRequired[ItemCost | None]
     """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    costFrom: NotRequired[str | None]
+    """
+    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
+    cost applies from now. Needs model version 10.
+    """
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -5267,6 +5301,11 @@ class CatalogEntry(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: NotRequired[ItemCost | None]
     """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    costFrom: NotRequired[str | None]
+    """
+    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
+    cost applies from now. Needs model version 10.
+    """
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: NotRequired[bool]
@@ -5279,6 +5318,67 @@ class CatalogEntry(TypedDict):
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
     """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost. A limited role and a store's copy do not get it."""
+    costHistory: NotRequired[list[DatedCost]]
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden."""
+    itemId: ItemId
+    """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+    onHand: NotRequired[int | None]
+    """
+    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
+    make. Untracked and merged items have none.
+    """
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    uncataloged: NotRequired[bool]
+    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    kitsDigest: NotRequired[str | None]
+    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final
@@ -5543,6 +5643,8 @@ class Order(TypedDict):
     """The owner that the stock is reserved for."""
     paidAt: NotRequired[str | None]
     """When the payment that is not `partial` was accepted, in RFC 3339."""
+    paymentDue: NotRequired[bool]
+    """True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent."""
     payments: list[Payment]
     """The order's payments, in the order in which they were first reported."""
     ready: NotRequired[list[ReadyStore]]
@@ -5653,6 +5755,21 @@ class PlaceOrder(TypedDict):
 
 
 @final
+class RecordedValues(TypedDict):
+    """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
+
+    costSince: NotRequired[str | None]
+    """
+    The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change, `costHistory` has only the
+    latest of the costs that the change has left alone.
+    """
+    entry: NotRequired[CatalogItem | None]
+    """The catalog entry."""
+    row: NotRequired[RowSettings | None]
+    """The row's settings."""
+
+
+@final
 class ReplaceOrderLines(TypedDict):
     """
     Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
@@ -5707,9 +5824,43 @@ Report = TypedDict(
 
 
 @final
+class RunChange(TypedDict):
+    """One command's change of a row's settings or of a catalog entry."""
+
+    after: RecordedValues
+    """The values after it."""
+    before: RecordedValues
+    """The values before the command."""
+    current: RecordedValues
+    """The values now."""
+    itemId: ItemId
+    """The item."""
+    storeId: NotRequired[StoreId | None]
+    """The row's store. Absent for a catalog entry."""
+
+
+@final
+class RunChangePage(TypedDict):
+    """One page of a run's changes, oldest first. It can be short or empty and still have a `next`."""
+
+    changes: list[RunChange]
+    """The changes that the caller may see."""
+    forgotten: int
+    """The number of this page's changes that the cluster no longer keeps."""
+    next: int | None
+    """The `after` of the next page, or null on the last."""
+    total: int
+    """The number of the run's changes in all pages and stores."""
+
+
+@final
 class StockValueReport(TypedDict):
     """The value of the stock of some stores."""
 
+    at: NotRequired[str | None]
+    """The time of the value, in RFC 3339, if the request named one."""
+    ledgerStartsAt: NotRequired[str | None]
+    """The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time."""
     next: StoreId | None
     """The value of `after` for the next page, or null on the last page."""
     stores: list[StoreValue]
@@ -5747,7 +5898,7 @@ class StocktakeLine(TypedDict):
     variance: NotRequired[int | None]
     """What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does."""
     varianceValue: NotRequired[Money | None]
-    """`variance` at the item's current cost. Absent if it has none, or the caller's role is limited."""
+    """`variance` at the item's cost when it was counted. Absent if it has none, or the caller's role is limited."""
 
 
 @final

@@ -29,6 +29,7 @@ class Methods(Base):
         prefix: str | None = None,
         contains: Id | None = None,
         low_stock: bool = False,
+        low_or_sold_out: bool = False,
         oversold: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
@@ -42,6 +43,7 @@ class Methods(Base):
                 "prefix": prefix or None,
                 "contains": contains,
                 "lowStock": low_stock or None,
+                "lowOrSoldOut": low_or_sold_out or None,
                 "oversold": oversold or None,
             },
             page_size,
@@ -55,10 +57,21 @@ class Methods(Base):
         return self._pages(types.Row, route("/items/{}", item_id), "rows", {}, page_size, cursor)
 
     def stocked_stores(
-        self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+        self,
+        *,
+        with_low_or_sold_out: bool = False,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
     ) -> Pages[types.StockedStore]:
         """Iterates by id over the caller's stores that have rows or a record."""
-        return self._pages(types.StockedStore, "/inventory", "stores", {}, page_size, cursor)
+        return self._pages(
+            types.StockedStore,
+            "/inventory",
+            "stores",
+            {"withLowOrSoldOut": with_low_or_sold_out or None},
+            page_size,
+            cursor,
+        )
 
     def oversold_rows(
         self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
@@ -417,6 +430,7 @@ class Methods(Base):
         owner: Id | None = None,
         created_before: str | datetime | None = None,
         ready_before: str | datetime | None = None,
+        payment_due: bool = False,
         contains: Id | None = None,
         order: Literal["oldest", "newest"] | None = None,
         since: str | datetime | None = None,
@@ -441,6 +455,7 @@ class Methods(Base):
                 "owner": owner,
                 "createdBefore": created_before,
                 "readyBefore": ready_before,
+                "paymentDue": payment_due or None,
                 "contains": contains,
                 "order": order,
                 "since": since,
@@ -626,6 +641,7 @@ class Methods(Base):
         store_id: Id | None = None,
         from_store_id: Id | None = None,
         to_store_id: Id | None = None,
+        source: Literal["SUPPLIER", "STORE"] | None = None,
         item_id: Id | None = None,
         status: str | None = None,
         reference: Id | None = None,
@@ -653,6 +669,7 @@ class Methods(Base):
                 "storeId": store_id,
                 "fromStoreId": from_store_id,
                 "toStoreId": to_store_id,
+                "source": source,
                 "itemId": item_id,
                 "status": status,
                 "reference": reference,
@@ -691,7 +708,7 @@ class Methods(Base):
         return self._send(types.Transfer, call)
 
     def close_transfer(
-        self, transfer_id: Id, body: types.Close, *, idempotency_key: Id | None = None
+        self, transfer_id: Id, body: inputs.Close, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
         """Records the units still in transit as a shortfall."""
         call = write("POST", route("/transfers/{}/close", transfer_id), body, idempotency_key)
@@ -994,11 +1011,50 @@ class Methods(Base):
         return self._send(types.Report, call)
 
     def stock_value(
-        self, *, store_id: Id | None = None, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+        self,
+        *,
+        store_id: Id | None = None,
+        at: str | None = None,
+        time_zone: str | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
     ) -> Pages[types.StoreValue]:
-        """Iterates by id over the caller's stores, with the value of their stock by category."""
+        """Iterates by id over the caller's stores, with the value of their stock by category.
+
+        `at` is a past time in RFC 3339, or a date for the end of that day.
+        """
         return self._pages(
-            types.StoreValue, "/report/stock-value", "stores", {"storeId": store_id}, page_size, cursor
+            types.StoreValue,
+            "/report/stock-value",
+            "stores",
+            {"storeId": store_id, "at": at, "timeZone": time_zone},
+            page_size,
+            cursor,
+        )
+
+    def period_report(
+        self,
+        *,
+        store_id: Id | None = None,
+        first_day: str | date | None = None,
+        last_day: str | date | None = None,
+        time_zone: str | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> Pages[types.StorePeriod]:
+        """Iterates by id over the caller's stores, with their opening values, movements, revaluation and
+        closing values in a period.
+
+        Add up the entries of a store that has several. State both days, or midnight can move the period
+        between two pages.
+        """
+        return self._pages(
+            types.StorePeriod,
+            "/report/period",
+            "stores",
+            {"storeId": store_id, "from": first_day, "to": last_day, "timeZone": time_zone},
+            page_size,
+            cursor,
         )
 
     def count_list(

@@ -1109,6 +1109,16 @@ public abstract class BlockingMethods {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/report/stock-value").with(query)), "stores", "after", 1000, StoreValue::new));
   }
 
+  /** Report each store's opening value, movements, revaluation and closing value: <code>GET /report/period</code>. */
+  public Pages<StorePeriod> periodReport() {
+    return periodReport(null);
+  }
+
+  /** Report each store's opening value, movements, revaluation and closing value: <code>GET /report/period</code>. */
+  public Pages<StorePeriod> periodReport(PeriodReportQuery query) {
+    return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/report/period").with(query)), "stores", "after", 1000, StorePeriod::new));
+  }
+
   /** List the rows that a store should count first: <code>GET /stores/{storeId}/count-list</code>. */
   public CountList countList(String storeId) {
     return countList(storeId, null);

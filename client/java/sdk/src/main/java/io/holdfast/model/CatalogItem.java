@@ -30,6 +30,10 @@ public final class CatalogItem extends JsonModel {
   /** The current cost. A limited role and a store's copy do not get it. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
+  /** Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever
+   * <code>cost</code> is hidden. */
+  public List<DatedCost> costHistory() { return readList("costHistory", DatedCost::new); }
+
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
@@ -41,6 +45,10 @@ public final class CatalogItem extends JsonModel {
 
   /** The name, or null if it has none. May be null. */
   public String name() { return read("name", JsonNode::asText); }
+
+  /** In a list with <code>withOnHand=true</code>: the units on hand in the caller's stores, or for a kit the whole kits that
+   * their components make. Untracked and merged items have none. May be null. */
+  public Long onHand() { return read("onHand", JsonNode::asLong); }
 
   /** Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component. May be
    * null. */

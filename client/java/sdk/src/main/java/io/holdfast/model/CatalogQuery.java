@@ -48,6 +48,9 @@ public final class CatalogQuery extends JsonModel {
    * then be short or empty and still have a <code>next</code>. May be null. */
   public String contains() { return read("contains", JsonNode::asText); }
 
+  /** Whether each entry has <code>onHand</code>, summed over the caller's stores or for <code>storeId</code>. */
+  public boolean withOnHand() { return at("withOnHand").asBoolean(false); }
+
   /** Whether items that have rows in the caller's stores but no entry are listed too. */
   public boolean uncataloged() { return at("uncataloged").asBoolean(false); }
 
@@ -101,6 +104,9 @@ public final class CatalogQuery extends JsonModel {
     /** Words that must all occur somewhere in the id, the name and the barcodes, whatever their case and accents. A page can
      * then be short or empty and still have a <code>next</code>. */
     public Builder contains(String value) { set("contains", value, false); return this; }
+
+    /** Whether each entry has <code>onHand</code>, summed over the caller's stores or for <code>storeId</code>. */
+    public Builder withOnHand(boolean value) { set("withOnHand", value, false); return this; }
 
     /** Whether items that have rows in the caller's stores but no entry are listed too. */
     public Builder uncataloged(boolean value) { set("uncataloged", value, false); return this; }

@@ -30,6 +30,6 @@ public final class CategoryValue extends JsonModel {
   /** The quantities by unit. */
   public List<UnitTotal> onHand() { return readList("onHand", UnitTotal::new); }
 
-  /** The value by currency. Goods in transit belong to no store, and are left out. */
+  /** The value by currency. */
   public List<Money> value() { return readList("value", Money::new); }
 }

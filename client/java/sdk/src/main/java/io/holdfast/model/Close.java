@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.time.Instant;
 import java.util.Map;
 
 /** Closes a transfer whose remaining units will not arrive. */
@@ -21,6 +22,10 @@ public final class Close extends JsonModel {
   /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
    * null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before.
+   * May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
   /** The reason for the shortfall. */
   public String reason() { return read("reason", JsonNode::asText); }
@@ -41,6 +46,9 @@ public final class Close extends JsonModel {
 
     /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
     /** The reason for the shortfall. */
     public Builder reason(String value) { set("reason", value, false); return this; }

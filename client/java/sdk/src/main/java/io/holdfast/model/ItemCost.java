@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** The current cost of a piece, or of one whole unit such as a kilogram. */
+/** The cost of a piece, or of one whole unit such as a kilogram. */
 public final class ItemCost extends JsonModel {
   public ItemCost(JsonNode json) { super(json); }
 

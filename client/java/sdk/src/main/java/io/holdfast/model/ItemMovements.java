@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** One item of an item report. It includes the items that were merged into it. */
@@ -17,16 +18,17 @@ public final class ItemMovements extends JsonModel {
   /** Its category. May be null. */
   public String category() { return read("category", JsonNode::asText); }
 
-  /** The units on hand after the last day. */
+  /** The stock on hand after the last day. */
   public long closing() { return at("closing").asLong(); }
 
-  /** <code>closing</code> at the current cost. Absent if the item has none, or the caller's role is limited. May be null. */
+  /** <code>closing</code> at the cost of the last day's end. Absent if the item has none, or the caller's role is limited.
+   * May be null. */
   public Money closingValue() { return read("closingValue", Money::new); }
 
   /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
   public long corrected() { return at("corrected").asLong(); }
 
-  /** Units that counts found beyond the records. */
+  /** Stock that counts found beyond the records. */
   public long found() { return at("found").asLong(); }
 
   /** The item. */
@@ -35,17 +37,24 @@ public final class ItemMovements extends JsonModel {
   /** Waste, write-offs, negative adjustments and units missing at counts. */
   public long lost() { return at("lost").asLong(); }
 
-  /** Units that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+  /** Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
   public long lostInTransit() { return at("lostInTransit").asLong(); }
 
-  /** <code>lost</code> and <code>lostInTransit</code> at the current cost. Absent in the same cases. May be null. */
+  /** <code>lost</code> and <code>lostInTransit</code>, each loss at the cost of its time. Absent in the same cases. May be
+   * null. */
   public Money lostValue() { return read("lostValue", Money::new); }
 
   /** Its name in the catalog. May be null. */
   public String name() { return read("name", JsonNode::asText); }
 
-  /** The units on hand before the first day. */
+  /** The stock on hand before the first day. */
   public long opening() { return at("opening").asLong(); }
+
+  /** The part of <code>corrected</code> with which new rows began. */
+  public long openingStock() { return at("openingStock").asLong(); }
+
+  /** The losses of a time when the cost had another currency than <code>lostValue</code>. Absent if there are none. */
+  public List<Money> otherLostValues() { return readList("otherLostValues", Money::new); }
 
   /** Deliveries from suppliers. */
   public long received() { return at("received").asLong(); }
@@ -58,6 +67,9 @@ public final class ItemMovements extends JsonModel {
 
   /** Returns to suppliers. */
   public long toSupplier() { return at("toSupplier").asLong(); }
+
+  /** The part of <code>transferredIn</code> that came back from the store's own cancelled transfers. */
+  public long transferCancelled() { return at("transferCancelled").asLong(); }
 
   /** Arrivals from other stores, and cancelled transfers. */
   public long transferredIn() { return at("transferredIn").asLong(); }

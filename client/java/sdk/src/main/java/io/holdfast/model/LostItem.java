@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** The losses of one item. */
@@ -20,12 +21,15 @@ public final class LostItem extends JsonModel {
   /** Its name in the catalog. May be null. */
   public String name() { return read("name", JsonNode::asText); }
 
+  /** The losses of a time when the cost had another currency than <code>value</code>. Absent if there are none. */
+  public List<Money> otherValues() { return readList("otherValues", Money::new); }
+
   /** The lost quantity, as it is stocked. */
   public long qty() { return at("qty").asLong(); }
 
   /** The unit of its quantity, if that is not whole pieces. May be null. */
   public Unit unit() { return read("unit", Unit::new); }
 
-  /** Its value at the current cost, if the item has one. May be null. */
+  /** Its value, with each loss at the cost of its time, if the item has one. May be null. */
   public Money value() { return read("value", Money::new); }
 }

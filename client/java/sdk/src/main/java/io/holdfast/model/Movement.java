@@ -97,9 +97,10 @@ public final class Movement extends JsonModel implements LedgerRecord {
    * <code>REPAIR</code>, <code>MERGED</code> or <code>SUPPLIER_RETURN</code>. A <code>POLICY</code> movement with
    * <code>SALE_STOPPED</code> makes nothing of its row sellable until one with <code>SALE_RESUMED</code>. One with
    * <code>STORE_PAUSED</code>, <code>STORE_CLOSED</code> or <code>STORE_OPENED</code> concerns its whole store.
-   * <code>TRANSFER_REQUEST</code> marks the reservation of a requested transfer. Otherwise the code of one of the store
-   * view's reasons, such as <code>SHORT_PICK</code> or <code>DAMAGED_ON_DELIVERY</code>. <code>NEGATIVE_BALANCE</code> marks
-   * a book entry below 0, whose <code>counted</code> is 0. Later releases can add codes. May be null. */
+   * <code>TRANSFER_REQUEST</code> marks the reservation of a requested transfer, and <code>TRANSFER_CANCELLED</code> the
+   * <code>TRANSFER_IN</code> that brings a cancelled transfer's goods back. Otherwise the code of one of the store view's
+   * reasons, such as <code>SHORT_PICK</code> or <code>DAMAGED_ON_DELIVERY</code>. <code>NEGATIVE_BALANCE</code> marks a book
+   * entry below 0, whose <code>counted</code> is 0. Later releases can add codes. May be null. */
   public String reasonCode() { return read("reasonCode", JsonNode::asText); }
 
   /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version

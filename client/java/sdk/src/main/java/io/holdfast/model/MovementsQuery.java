@@ -30,6 +30,9 @@ public final class MovementsQuery extends JsonModel {
   /** Only records with exactly this reference. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
+  /** Only records whose reference is this number, whatever its case, separators and leading zeros. May be null. */
+  public String documentNumber() { return read("documentNumber", JsonNode::asText); }
+
   /** Only the movements of this import or stocktake. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
@@ -64,6 +67,9 @@ public final class MovementsQuery extends JsonModel {
 
     /** Only records with exactly this reference. */
     public Builder reference(String value) { set("reference", value, false); return this; }
+
+    /** Only records whose reference is this number, whatever its case, separators and leading zeros. */
+    public Builder documentNumber(String value) { set("documentNumber", value, false); return this; }
 
     /** Only the movements of this import or stocktake. */
     public Builder runId(String value) { set("runId", value, false); return this; }

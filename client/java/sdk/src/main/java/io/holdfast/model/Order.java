@@ -64,6 +64,10 @@ public final class Order extends JsonModel {
   /** When the payment that is not <code>partial</code> was accepted, in RFC 3339. May be null. */
   public String paidAt() { return read("paidAt", JsonNode::asText); }
 
+  /** True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise
+   * absent. */
+  public boolean paymentDue() { return at("paymentDue").asBoolean(false); }
+
   /** The order's payments, in the order in which they were first reported. */
   public List<Payment> payments() { return readList("payments", Payment::new); }
 

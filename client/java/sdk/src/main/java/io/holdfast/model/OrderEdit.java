@@ -29,4 +29,8 @@ public final class OrderEdit extends JsonModel {
 
   /** The sequence number of the order event that recorded it. */
   public long seq() { return at("seq").asLong(); }
+
+  /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model
+   * version 10. */
+  public List<OrderUnits> weighed() { return readList("weighed", OrderUnits::new); }
 }

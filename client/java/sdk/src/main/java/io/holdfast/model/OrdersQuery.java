@@ -40,6 +40,10 @@ public final class OrdersQuery extends JsonModel {
   /** Only orders that a store has had ready since before this time. May be null. */
   public Instant readyBefore() { return read("readyBefore", node -> Instant.parse(node.asText())); }
 
+  /** If true, only unpaid orders of which goods were handed over and not all returned. Archived ones are listed only with
+   * <code>reference</code>, <code>contains</code>, <code>since</code> or <code>until</code>. */
+  public boolean paymentDue() { return at("paymentDue").asBoolean(false); }
+
   /** Words that must all occur somewhere in the reference and the owner, whatever their case and accents. A page can then be
    * short or empty and still have a <code>next</code>. May be null. */
   public String contains() { return read("contains", JsonNode::asText); }
@@ -89,6 +93,10 @@ public final class OrdersQuery extends JsonModel {
 
     /** Only orders that a store has had ready since before this time. */
     public Builder readyBefore(Instant value) { set("readyBefore", value, false); return this; }
+
+    /** If true, only unpaid orders of which goods were handed over and not all returned. Archived ones are listed only with
+     * <code>reference</code>, <code>contains</code>, <code>since</code> or <code>until</code>. */
+    public Builder paymentDue(boolean value) { set("paymentDue", value, false); return this; }
 
     /** Words that must all occur somewhere in the reference and the owner, whatever their case and accents. A page can then be
      * short or empty and still have a <code>next</code>. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
+
+  /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
+   * absent, a changed cost applies from now. Needs model version 10. May be null. */
+  public Instant costFrom() { return read("costFrom", node -> Instant.parse(node.asText())); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
@@ -91,6 +96,10 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
     /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
     public Builder cost(ItemCost value) { set("cost", value, true); return this; }
+
+    /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
+     * absent, a changed cost applies from now. Needs model version 10. */
+    public Builder costFrom(Instant value) { set("costFrom", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 

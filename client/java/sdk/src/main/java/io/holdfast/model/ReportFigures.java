@@ -36,6 +36,9 @@ public final class ReportFigures extends JsonModel {
   /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
   public long moved() { return at("moved").asLong(); }
 
+  /** The pieces that were sold or handed over. A line of a weighed or measured item counts as one. */
+  public long soldItems() { return at("soldItems").asLong(); }
+
   /** The part of <code>broken</code> for which the buyer got another item. */
   public long substituted() { return at("substituted").asLong(); }
 }

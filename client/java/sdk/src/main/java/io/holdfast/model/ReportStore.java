@@ -43,6 +43,9 @@ public final class ReportStore extends JsonModel {
   /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
   public long moved() { return at("moved").asLong(); }
 
+  /** The pieces that were sold or handed over. A line of a weighed or measured item counts as one. */
+  public long soldItems() { return at("soldItems").asLong(); }
+
   /** The store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 

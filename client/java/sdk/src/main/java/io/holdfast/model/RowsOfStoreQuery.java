@@ -24,6 +24,9 @@ public final class RowsOfStoreQuery extends JsonModel {
   /** Only rows at or below their <code>lowStockAt</code>. */
   public boolean lowStock() { return at("lowStock").asBoolean(false); }
 
+  /** Like <code>lowStock</code>, with a level of 0 for a row that has none. It leaves out closed stores and untracked items. */
+  public boolean lowOrSoldOut() { return at("lowOrSoldOut").asBoolean(false); }
+
   /** Only rows that have promised more than they can supply. */
   public boolean oversold() { return at("oversold").asBoolean(false); }
 
@@ -47,6 +50,9 @@ public final class RowsOfStoreQuery extends JsonModel {
 
     /** Only rows at or below their <code>lowStockAt</code>. */
     public Builder lowStock(boolean value) { set("lowStock", value, false); return this; }
+
+    /** Like <code>lowStock</code>, with a level of 0 for a row that has none. It leaves out closed stores and untracked items. */
+    public Builder lowOrSoldOut(boolean value) { set("lowOrSoldOut", value, false); return this; }
 
     /** Only rows that have promised more than they can supply. */
     public Builder oversold(boolean value) { set("oversold", value, false); return this; }

@@ -20,6 +20,12 @@ public final class StockValueQuery extends JsonModel {
   /** The <code>next</code> value of the previous page. May be null. */
   public String after() { return read("after", JsonNode::asText); }
 
+  /** A past time in RFC 3339, or a date for the end of that day. The default is now. May be null. */
+  public String at() { return read("at", JsonNode::asText); }
+
+  /** The IANA time zone of a date in <code>at</code>. The default is UTC. May be null. */
+  public String timeZone() { return read("timeZone", JsonNode::asText); }
+
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
 
@@ -33,6 +39,12 @@ public final class StockValueQuery extends JsonModel {
 
     /** The <code>next</code> value of the previous page. */
     public Builder after(String value) { set("after", value, false); return this; }
+
+    /** A past time in RFC 3339, or a date for the end of that day. The default is now. */
+    public Builder at(String value) { set("at", value, false); return this; }
+
+    /** The IANA time zone of a date in <code>at</code>. The default is UTC. */
+    public Builder timeZone(String value) { set("timeZone", value, false); return this; }
 
     /** The maximum page size. Defaults to 100. */
     public Builder limit(long value) { set("limit", value, false); return this; }

@@ -14,6 +14,10 @@ public final class StockedStore extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static StockedStore fromPlain(Map<String, Object> fields) { return new StockedStore(Json.tree(fields)); }
 
+  /** The number of rows that its list has with <code>lowOrSoldOut=true</code>. Only a list with
+   * <code>withLowOrSoldOut=true</code> has it. May be null. */
+  public Long lowOrSoldOut() { return read("lowOrSoldOut", JsonNode::asLong); }
+
   /** The name that people know it by. May be null. */
   public String name() { return read("name", JsonNode::asText); }
 

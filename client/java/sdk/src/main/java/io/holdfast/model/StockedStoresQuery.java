@@ -14,6 +14,9 @@ public final class StockedStoresQuery extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static StockedStoresQuery fromPlain(Map<String, Object> fields) { return new StockedStoresQuery(Json.tree(fields)); }
 
+  /** Whether each store has <code>lowOrSoldOut</code>. A page can then be short and still have a <code>next</code>. */
+  public boolean withLowOrSoldOut() { return at("withLowOrSoldOut").asBoolean(false); }
+
   /** The <code>next</code> value of the previous page. May be null. */
   public String after() { return read("after", JsonNode::asText); }
 
@@ -24,6 +27,9 @@ public final class StockedStoresQuery extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** Whether each store has <code>lowOrSoldOut</code>. A page can then be short and still have a <code>next</code>. */
+    public Builder withLowOrSoldOut(boolean value) { set("withLowOrSoldOut", value, false); return this; }
 
     /** The <code>next</code> value of the previous page. */
     public Builder after(String value) { set("after", value, false); return this; }

@@ -18,6 +18,9 @@ public final class StoreValue extends JsonModel {
   /** Its categories by name, and last the items that have none. */
   public List<CategoryValue> categories() { return readList("categories", CategoryValue::new); }
 
+  /** The goods that other stores have shipped to it, and that have not arrived. They are no part of <code>value</code>. */
+  public StockValue inTransit() { return read("inTransit", StockValue::new); }
+
   /** The rows whose balance is not 0. */
   public long items() { return at("items").asLong(); }
 
@@ -33,6 +36,6 @@ public final class StoreValue extends JsonModel {
   /** The store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
 
-  /** The value by currency. Goods in transit belong to no store, and are left out. */
+  /** The value by currency. */
   public List<Money> value() { return readList("value", Money::new); }
 }

@@ -24,6 +24,9 @@ public final class TransfersQuery extends JsonModel {
   /** Only transfers to this store. May be null. */
   public String toStoreId() { return read("toStoreId", JsonNode::asText); }
 
+  /** Only deliveries from suppliers, or only transfers between stores. May be null. */
+  public String source() { return read("source", JsonNode::asText); }
+
   /** Filter by item. May be null. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
@@ -59,6 +62,8 @@ public final class TransfersQuery extends JsonModel {
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
 
+  public enum Source { SUPPLIER, STORE }
+
   public enum Status { SHIPPED, RECEIVED, CANCELLED, REQUESTED }
 
   public static Builder builder() { return new Builder(); }
@@ -74,6 +79,9 @@ public final class TransfersQuery extends JsonModel {
 
     /** Only transfers to this store. */
     public Builder toStoreId(String value) { set("toStoreId", value, false); return this; }
+
+    /** Only deliveries from suppliers, or only transfers between stores. */
+    public Builder source(Source value) { set("source", value, false); return this; }
 
     /** Filter by item. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }

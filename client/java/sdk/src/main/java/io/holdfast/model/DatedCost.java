@@ -1,0 +1,23 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Map;
+
+/** One of an item's costs, which applied until the next. */
+public final class DatedCost extends JsonModel {
+  public DatedCost(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static DatedCost fromPlain(Map<String, Object> fields) { return new DatedCost(Json.tree(fields)); }
+
+  /** The cost. Absent if it was removed at that time. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
+  /** The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970. */
+  public Instant from() { return read("from", node -> Instant.parse(node.asText())); }
+}

@@ -1,0 +1,60 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+public final class PeriodReportQuery extends JsonModel {
+  public PeriodReportQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PeriodReportQuery fromPlain(Map<String, Object> fields) { return new PeriodReportQuery(Json.tree(fields)); }
+
+  /** Only this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The first day, at most 365 days ago. Without it, the report covers four weeks. May be null. */
+  public String from() { return read("from", JsonNode::asText); }
+
+  /** The last day. The default is today. May be null. */
+  public String to() { return read("to", JsonNode::asText); }
+
+  /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is UTC. May be null. */
+  public String timeZone() { return read("timeZone", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The first day, at most 365 days ago. Without it, the report covers four weeks. */
+    public Builder from(String value) { set("from", value, false); return this; }
+
+    /** The last day. The default is today. */
+    public Builder to(String value) { set("to", value, false); return this; }
+
+    /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is UTC. */
+    public Builder timeZone(String value) { set("timeZone", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public PeriodReportQuery build() { return new PeriodReportQuery(finish("PeriodReportQuery")); }
+  }
+}

@@ -1,0 +1,76 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date.
+ * opening + received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected +
+ * revaluation = closing. For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit +
+ * inTransitRevaluation = inTransitClosing. */
+public final class PeriodValue extends JsonModel {
+  public PeriodValue(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PeriodValue fromPlain(Map<String, Object> fields) { return new PeriodValue(Json.tree(fields)); }
+
+  /** The stock on hand after the last day. */
+  public long closing() { return at("closing").asLong(); }
+
+  /** Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative. */
+  public long corrected() { return at("corrected").asLong(); }
+
+  /** The ISO 4217 code of the currency. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** Stock that counts found beyond the records. */
+  public long found() { return at("found").asLong(); }
+
+  /** The goods on their way to the store after the last day. */
+  public long inTransitClosing() { return at("inTransitClosing").asLong(); }
+
+  /** The goods on their way to the store before the first day. */
+  public long inTransitOpening() { return at("inTransitOpening").asLong(); }
+
+  /** The change in the value of those goods that comes from changed costs. */
+  public long inTransitRevaluation() { return at("inTransitRevaluation").asLong(); }
+
+  /** Waste, write-offs, negative adjustments and units missing at counts. */
+  public long lost() { return at("lost").asLong(); }
+
+  /** Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
+  public long lostInTransit() { return at("lostInTransit").asLong(); }
+
+  /** The stock on hand before the first day. */
+  public long opening() { return at("opening").asLong(); }
+
+  /** The part of <code>corrected</code> with which new rows began. */
+  public long openingStock() { return at("openingStock").asLong(); }
+
+  /** Deliveries from suppliers. */
+  public long received() { return at("received").asLong(); }
+
+  /** Returns from customers. */
+  public long returned() { return at("returned").asLong(); }
+
+  /** The change in the value of the stock on hand that comes from changed costs. */
+  public long revaluation() { return at("revaluation").asLong(); }
+
+  /** Sales and hand-overs. */
+  public long sold() { return at("sold").asLong(); }
+
+  /** Returns to suppliers. */
+  public long toSupplier() { return at("toSupplier").asLong(); }
+
+  /** The part of <code>transferredIn</code> that came back from the store's own cancelled transfers. */
+  public long transferCancelled() { return at("transferCancelled").asLong(); }
+
+  /** Arrivals from other stores, and cancelled transfers. */
+  public long transferredIn() { return at("transferredIn").asLong(); }
+
+  /** Shipments to other stores. */
+  public long transferredOut() { return at("transferredOut").asLong(); }
+}
