@@ -24,6 +24,9 @@ export const recordOf = (store) => known.get(store);
 /** @param {string} store */
 export const storeName = (store) => known.get(store)?.name ?? store;
 
+/** @param {string} store "Leeds Briggate" needs no "Leeds" beside it. */
+export const nameHasId = (store) => ` ${storeName(store)} `.includes(` ${store} `);
+
 /** @param {{ stores: StoreRecord[] }} page */
 const rememberPage = ({ stores }) => rememberStores(stores);
 
@@ -51,6 +54,12 @@ export async function fewStores() {
   if (viewer.stores) return viewer.stores;
   const { records, next } = await storeList(undefined, PAGE_SIZE);
   return next === null ? records.map(({ storeId }) => storeId) : null;
+}
+
+/** `rows` counts the balances in the viewer's stores, and is Infinity if the stores do not fit on one page. */
+export async function chainSize() {
+  const { records, next } = await storeList(undefined, PAGE_SIZE);
+  return { hasStores: records.length > 0, rows: next === null ? records.reduce((sum, store) => sum + store.rows, 0) : Infinity };
 }
 
 export const allStores = async () => viewer.stores ?? (await readAll(storeList, Infinity)).map(({ storeId }) => storeId);

@@ -7,9 +7,8 @@ import { h } from "../../../shared/elements.js";
 import { url } from "../../../shared/navigation.js";
 import { pollWhileShown } from "../../app/polling.js";
 import { loadItems } from "../../data/catalog.js";
-import { PAGE_SIZE } from "../../data/client.js";
 import { listOf } from "../../data/sources.js";
-import { storeList, storeName } from "../../data/stores.js";
+import { chainSize, storeName } from "../../data/stores.js";
 import { may, requiredStore } from "../../data/viewer.js";
 import { text as homeText } from "../../messages/messages-office-attention.js";
 import { text } from "../../messages/messages-office.js";
@@ -32,9 +31,8 @@ const SHOWN_AS_PROBLEMS = ["store_silent", "till_differs", "write_back_paused", 
 
 /** @type {import("../../app/router.js").Screen} */
 export async function homeScreen({ query, signal }) {
-  const { records, next } = await storeList(undefined, PAGE_SIZE);
-  const rows = next === null ? records.reduce((sum, store) => sum + store.rows, 0) : Infinity;
-  if (rows === 0) return firstSteps(records.length > 0, await healthCard(signal));
+  const { hasStores, rows } = await chainSize();
+  if (rows === 0) return firstSteps(hasStores, await healthCard(signal));
   const actions = [
     may.stock() && actionLink("/upload", text.uploadFile()),
     may.floor() && actionLink("/transfers/new", text.newTransfer()),
@@ -50,7 +48,7 @@ export async function homeScreen({ query, signal }) {
     keyFigures(readSales, rows > SMALL_CHAIN_ROWS, signal),
     salesChart(readSales, signal),
     problems(signal),
-    next === null && optional(devicesReminder),
+    rows < Infinity && optional(devicesReminder),
     optional(() => latestMovements(requiredStore(query), signal)),
     warnings,
   );

@@ -7,7 +7,7 @@ import { RequestError } from "../../../shared/transport.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
 import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
-import { storeName } from "../../data/stores.js";
+import { chainSize, storeName } from "../../data/stores.js";
 import { requiredStore, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
@@ -36,6 +36,8 @@ import { supplierList } from "./plan-suppliers.js";
 /** An older plan describes stock that has moved on, and cannot be accepted. */
 const PLAN_LIFETIME_MINUTES = 30;
 const PAGE_SIZE = 100;
+/** A plan takes one of the server's few job slots, so the screen starts one by itself only where that is brief. */
+const MOST_ROWS_PLANNED_AT_ONCE = 10_000;
 /** A note names this many stores or items, and counts the rest. */
 const MOST_NAMED = 10;
 
@@ -150,10 +152,9 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
   ];
   const [start, result] = [h("button", { "data-action": "plan" }, text.makePlan()), h("div", { class: "o-stack", id: "plan-result" })];
   const form = h("form", { class: "o-filters" }, field(common.store(), store.element), options.elements, start);
-  form.addEventListener("submit", async (/** @type {Event} */ event) => {
-    event.preventDefault();
+  const plan = async () => {
     const progress = progressBar();
-    start.disabled = true;
+    [start.disabled, result.ariaBusy] = [true, "true"];
     result.replaceChildren(card(text.planning(), progress.element));
     try {
       /** @type {Plan} */
@@ -164,13 +165,19 @@ export async function planScreen({ ids: [name = "replenishment"], query, signal 
         await suggestions(kind, report.lines.slice(0, total), [...(await omissions(report)), ...unlisted]),
         ...(report.suppliers?.length ? [await supplierList(report.suppliers)] : []),
       );
-      // On a phone, the options fill the window.
-      if (matchMedia("(width < 48rem)").matches) result.scrollIntoView();
     } catch (error) {
       result.replaceChildren(Object.assign(banner("bad", failureText(error), failureDetails(error)), { role: "alert" }));
     }
-    start.disabled = false;
+    [start.disabled, result.ariaBusy] = [false, null];
+  };
+  form.addEventListener("submit", async (/** @type {Event} */ event) => {
+    event.preventDefault();
+    await plan();
+    // On a phone, the options fill half of the window.
+    if (matchMedia("(width < 48rem)").matches) result.scrollIntoView();
   });
+  const { rows } = await chainSize();
+  if (rows > 0 && rows <= MOST_ROWS_PLANNED_AT_ONCE) void plan();
   return page(
     common.planning(),
     { detail: kind.about },
