@@ -11,6 +11,7 @@ import { url } from "../../shared/navigation.js";
 import { translateScannerKeys } from "../../shared/scanner-keys.js";
 import { toast } from "../../shared/store-toast.js";
 import { signOut } from "../data/credential.js";
+import { storeName } from "../data/stores.js";
 import { may, seesChain, viewer } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
 import { text as setup } from "../messages/setup/messages-office-settings.js";
@@ -98,11 +99,16 @@ function searchBox() {
 function viewerMenu() {
   const theme = h("button", { type: "button", class: "s-secondary" });
   startTheme(theme);
-  const rights = [rolesText(viewer), viewer.stores?.join(", ") ?? text.allStores()].join(" · ");
+  const rights = h("small");
+  // The stores' names are read after the frame is drawn.
+  function showRights() {
+    const stores = viewer.stores?.map(storeName).join(", ") ?? text.allStores();
+    rights.textContent = viewer.name === null ? text.securityOff() : `${rolesText(viewer)} · ${stores}`;
+  }
   const menu = h(
     "div",
-    { class: "o-menu", id: "viewer-menu", popover: "auto" },
-    h("small", {}, viewer.name === null ? text.securityOff() : rights),
+    { class: "o-menu", id: "viewer-menu", popover: "auto", onbeforetoggle: showRights },
+    rights,
     storeViewLink(),
     clusterViewLink(),
     languageSwitch(),

@@ -7,11 +7,7 @@ export const text = messages({
   stockValue: { en: "Stock value", es: "Valor del stock", pt: "Valor do estoque" },
   atCost: { en: "At cost", es: "Al costo", pt: "A custo" },
   inTransit: { en: "Plus {value} in transit", es: "Más {value} en tránsito", pt: "Mais {value} em trânsito" },
-  withoutCost: {
-    en: { one: "Leaves out {count} item without a cost", other: "Leaves out {count} items without a cost" },
-    es: { one: "No incluye {count} artículo sin costo", other: "No incluye {count} artículos sin costo" },
-    pt: { one: "Não inclui {count} item sem custo", other: "Não inclui {count} itens sem custo" },
-  },
+  withoutCost: { en: "Some items have no cost", es: "Hay artículos sin costo", pt: "Há itens sem custo" },
   asOf: { en: "As of {time}", es: "A las {time}", pt: "Às {time}" },
   tooLarge: { en: "Too much to add up here", es: "Demasiado para sumarlo aquí", pt: "Demais para somar aqui" },
   unreadable: { en: "Could not be read", es: "No se pudo leer", pt: "Não foi possível ler" },

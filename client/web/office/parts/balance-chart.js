@@ -9,10 +9,14 @@ import { changeOf, labelOf, occurredAt } from "./movement-list.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").Movement} Movement */
 
-const [WIDTH, HEIGHT] = [720, 230];
+const HEIGHT = 230;
+/** The drawing is scaled to its card, and on a phone a wide one would have illegible labels. */
+const [WIDE, NARROW] = [
+  { width: 720, timeLabels: 4 },
+  { width: 340, timeLabels: 2 },
+];
 const MARGIN = { left: 48, right: 12, top: 12, bottom: 26 };
 const GRID_LINES = 4;
-const TIME_LABELS = 4;
 const DAY_MS = 86_400_000;
 /** An undone import's book entry is dated 1970, which must not stretch the axis. */
 const EARLIEST_MS = Date.UTC(2000, 0);
@@ -46,11 +50,12 @@ export function roundUp(value) {
 export function balanceChart(movements, item) {
   const points = balances(movements);
   if (points.length === 0) return null;
+  const { width, timeLabels } = matchMedia("(width < 36rem)").matches ? NARROW : WIDE;
   const [start, end] = [points[0].time, Math.max(Date.now(), points[points.length - 1].time + 1)];
   const values = points.map(({ onHand }) => onHand);
   const step = roundUp((Math.max(...values, 1) - Math.min(...values, 0)) / GRID_LINES);
   const [low, high] = [Math.floor(Math.min(...values, 0) / step) * step, Math.ceil(Math.max(...values, 1) / step) * step];
-  const x = (/** @type {number} */ time) => MARGIN.left + ((time - start) / (end - start)) * (WIDTH - MARGIN.left - MARGIN.right);
+  const x = (/** @type {number} */ time) => MARGIN.left + ((time - start) / (end - start)) * (width - MARGIN.left - MARGIN.right);
   const y = (/** @type {number} */ value) =>
     HEIGHT - MARGIN.bottom - ((value - low) / (high - low)) * (HEIGHT - MARGIN.top - MARGIN.bottom);
 
@@ -59,20 +64,17 @@ export function balanceChart(movements, item) {
     low: amount(Math.min(...values), item),
     high: amount(Math.max(...values), item),
   });
-  const drawing = s("svg", { class: "chart", viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": summary });
+  const drawing = s("svg", { class: "chart", viewBox: `0 0 ${width} ${HEIGHT}`, role: "img", "aria-label": summary });
   for (let value = low; value <= high; value += step) {
     drawing.append(
-      s("line", { class: value === 0 && low < 0 ? "zero" : "grid", x1: MARGIN.left, x2: WIDTH - MARGIN.right, y1: y(value), y2: y(value) }),
+      s("line", { class: value === 0 && low < 0 ? "zero" : "grid", x1: MARGIN.left, x2: width - MARGIN.right, y1: y(value), y2: y(value) }),
     );
     drawing.append(s("text", { x: MARGIN.left - 8, y: y(value) + 4, "text-anchor": "end" }, number(value, decimalsOf(item))));
   }
-  for (let label = 0; label <= TIME_LABELS; label++) {
-    const [time, anchor] = [
-      start + ((end - start) * label) / TIME_LABELS,
-      label === 0 ? "start" : label === TIME_LABELS ? "end" : "middle",
-    ];
+  for (let label = 0; label <= timeLabels; label++) {
+    const [time, anchor] = [start + ((end - start) * label) / timeLabels, label === 0 ? "start" : label === timeLabels ? "end" : "middle"];
     drawing.append(
-      s("text", { x: x(time), y: HEIGHT - 6, "text-anchor": anchor }, end - start > TIME_LABELS * DAY_MS ? day(time) : dateTime(time)),
+      s("text", { x: x(time), y: HEIGHT - 6, "text-anchor": anchor }, end - start > timeLabels * DAY_MS ? day(time) : dateTime(time)),
     );
   }
   const segments = points.map(({ time, onHand }) => `H${x(time).toFixed(1)}V${y(onHand).toFixed(1)}`);
@@ -84,7 +86,7 @@ export function balanceChart(movements, item) {
   drawing.addEventListener("pointermove", (/** @type {PointerEvent} */ event) => {
     const box = drawing.getBoundingClientRect();
     const { movement, time, onHand } =
-      points.findLast((point) => x(point.time) <= ((event.clientX - box.left) * WIDTH) / box.width) ?? points[0];
+      points.findLast((point) => x(point.time) <= ((event.clientX - box.left) * width) / box.width) ?? points[0];
     for (const [name, value] of Object.entries({ cx: x(time), cy: y(onHand), visibility: "visible" }))
       marker.setAttribute(name, String(value));
     caption.textContent = text.chartPoint({ time: dateTime(time), what: labelOf(movement), amount: amount(onHand, item) });

@@ -7,7 +7,7 @@ import { tail } from "../../shared/ids.js";
 import { url } from "../../shared/navigation.js";
 import { entryOf, nameOf } from "../data/catalog.js";
 import { PAGE_SIZE, at, find } from "../data/client.js";
-import { storeName } from "../data/stores.js";
+import { nameHasId, storeName } from "../data/stores.js";
 import { sees } from "../data/viewer.js";
 import { text } from "../messages/messages-office.js";
 import { stopBadge, storeBadge } from "./marks.js";
@@ -46,11 +46,9 @@ export function storeLink(store, href = at`/stores/${store}`) {
   return marked(sees(store) ? link(href, storeName(store)) : userText(storeName(store)), storeBadge(store));
 }
 
-/** @type {(store: string, href?: string) => HTMLElement} For a table, which shows the id of a store that has a name too. */
+/** @type {(store: string, href?: string) => HTMLElement} For a table. It adds the id, unless the name has it. */
 export const storeCell = (store, href) =>
-  storeName(store) === store
-    ? storeLink(store, href)
-    : h("span", { class: "o-item" }, storeLink(store, href), h("small", {}, userText(store)));
+  nameHasId(store) ? storeLink(store, href) : h("span", { class: "o-item" }, storeLink(store, href), h("small", {}, userText(store)));
 
 /** @param {{ orderId: string, reference?: string | null }} order */
 export const orderName = ({ orderId, reference }) => reference ?? tail(orderId);

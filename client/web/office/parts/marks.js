@@ -3,7 +3,7 @@
 
 import { badge } from "../../shared/components.js";
 import { isStopped, stateOfStore } from "../data/off-sale.js";
-import { storeName } from "../data/stores.js";
+import { nameHasId, storeName } from "../data/stores.js";
 import { text, tradingStates } from "../messages/messages-office.js";
 
 /** @param {string} item */
@@ -17,6 +17,6 @@ export const storeBadge = (store) => stateOfStore(store) !== "OPEN" && tradingBa
 
 /** @param {string} store For a choice of stores, such as "Leeds Briggate (S17) · Paused". */
 export function storeLabel(store) {
-  const name = storeName(store) === store ? store : `${storeName(store)} (${store})`;
+  const name = nameHasId(store) ? storeName(store) : `${storeName(store)} (${store})`;
   return stateOfStore(store) === "OPEN" ? name : `${name} · ${tradingStates[stateOfStore(store)]()}`;
 }

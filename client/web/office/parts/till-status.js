@@ -46,7 +46,8 @@ export function agreement(status) {
 
 /** @param {StoreStatus} status */
 const agentCell = ({ agent }) =>
-  h("span", { class: "o-item o-agent" }, userText(agent?.version ?? ""), h("small", {}, userText(agent?.settingsHash ?? "")));
+  (agent?.version || agent?.settingsHash) &&
+  h("span", { class: "o-item o-agent" }, userText(agent.version ?? ""), h("small", {}, userText(agent.settingsHash ?? "")));
 
 /**
  * Three columns on the screen. A download has each fact in a column of its own.

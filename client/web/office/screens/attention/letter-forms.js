@@ -7,6 +7,7 @@ import { parseNumber } from "../../../shared/locale.js";
 import { write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
+import { storeName } from "../../data/stores.js";
 import { UNEXPLAINED_STOCK, WRITE_BACK_PAUSED } from "../../data/tills.js";
 import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
@@ -52,7 +53,7 @@ export function openDismiss(letter, cause) {
   const effect = effectOfDeleting(cause, 1);
   const { label, detail, message } = effect ?? { label: text.dismiss(), detail: text.dismissExplained(), message: text.dismissed() };
   const act = async () => (await applyTo("removeDeadLetter", [letter]), { message });
-  const warning = effect && banner("warn", h("p", {}, h("strong", {}, letter.storeId)), detailsOf(letter.reason, cause));
+  const warning = effect && banner("warn", h("p", {}, h("strong", {}, storeName(letter.storeId))), detailsOf(letter.reason, cause));
   openDialog(label, { content: [warning, h("p", {}, detail)], submit: label, isDangerous: Boolean(effect), act });
 }
 

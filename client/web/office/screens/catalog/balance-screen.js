@@ -19,7 +19,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { balanceChart } from "../../parts/balance-chart.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page, sideBySide } from "../../parts/layout.js";
-import { itemUrl, link, loadReferences, orderLink, storeLink } from "../../parts/links.js";
+import { itemUrl, link, loadReferences, orderLink } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { movementList } from "../../parts/movement-list.js";
 import { timeColumn } from "../../parts/table.js";
@@ -152,7 +152,7 @@ export async function balanceScreen({ ids: [store, named] }) {
     {
       back: [at`/stores/${store}`, storeName(store)],
       badges: [stopBadge(item), ...rowBadges(row)],
-      detail: [storeLink(store), " · ", userText(item)],
+      detail: userText(item),
       actions,
     },
     stop,

@@ -9,7 +9,7 @@ import { categoryNames, decimalsOf, loadItems, nameOf } from "../../data/catalog
 import { at, find, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { isUnchanged } from "../../data/precondition.js";
-import { allStores, matchStore } from "../../data/stores.js";
+import { allStores, matchStore, storeName } from "../../data/stores.js";
 import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -195,10 +195,10 @@ export async function openAddToStore({ itemId }) {
     const storeId = await store.read();
     await createRow(key, storeId, itemId, qty.read(0)).catch((error) => {
       throw error instanceof RequestError && error.code === "sku_exists"
-        ? new InputError(text.alreadyStocked({ store: storeId }), store.control)
+        ? new InputError(text.alreadyStocked({ store: storeName(storeId) }), store.control)
         : error;
     });
-    return { message: text.addedToStore({ store: storeId }), url: balanceUrl(storeId, itemId) };
+    return { message: text.addedToStore({ store: storeName(storeId) }), url: balanceUrl(storeId, itemId) };
   }
   openDialog(text.addToStore(), {
     content: [field(common.store(), store.element), field(common.onHand(), qty.element)],

@@ -11,7 +11,7 @@ import { amount, attributesOf, loadItems, nameOf, rememberItems } from "../../da
 import { at, find } from "../../data/client.js";
 import { lowStockTitle } from "../../data/low-stock.js";
 import { arrayOf, listOf } from "../../data/sources.js";
-import { fewStores } from "../../data/stores.js";
+import { fewStores, storeName } from "../../data/stores.js";
 import { hasVersion8, hasVersion9, hasVersion10, may, seesCosts, viewer } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
@@ -194,7 +194,7 @@ export async function itemScreen({ ids: [itemId], query }) {
       name: "item-stores",
       title: text.inStores(),
       source: store ? [await find(at`/inventory/${store}/items/${itemId}`)].filter(Boolean) : rowsOf(itemId),
-      empty: store ? text.notInStore({ store }) : text.inNoStore(),
+      empty: store ? text.notInStore({ store: storeName(store) }) : text.inNoStore(),
       columns: [
         { title: common.store(), value: ({ storeId }) => storeId, show: ({ storeId }) => storeCell(storeId, balanceUrl(storeId, itemId)) },
         ...itemColumns((/** @type {Row} */ row) => row.itemId).filter((column) => column.isHidden),

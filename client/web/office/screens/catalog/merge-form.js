@@ -6,6 +6,7 @@ import { nameOf } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
+import { storeName } from "../../data/stores.js";
 import { hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -28,7 +29,7 @@ async function readPreview(itemId, into) {
 
 /** @type {(stores: StorePreview[]) => string | null} */
 function keepRefusal(stores) {
-  const outdated = stores.filter(({ afterKeep }) => typeof afterKeep !== "number").map(({ storeId }) => storeId);
+  const outdated = stores.filter(({ afterKeep }) => typeof afterKeep !== "number").map(({ storeId }) => storeName(storeId));
   return outdated.length > 0 ? text.cannotKeep({ stores: outdated.join(", ") }) : null;
 }
 
@@ -37,7 +38,7 @@ function previewParts(stores) {
   if (stores.length === 0) return [hint(text.noBalanceChanges())];
   /** @type {import("../../parts/table.js").Column<StorePreview>[]} */
   const columns = [
-    { title: common.store(), value: ({ storeId }) => storeId },
+    { title: common.store(), value: ({ storeId }) => storeName(storeId) },
     quantityColumn(text.thisItem(), ({ onHand }) => onHand),
     quantityColumn(text.mergeInto(), ({ intoOnHand }) => intoOnHand),
     quantityColumn(text.afterAdd(), ({ afterAdd }) => afterAdd),

@@ -8,6 +8,7 @@ import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { entryOf, loadItems } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
+import { storeName } from "../../data/stores.js";
 import { decimalText } from "../../data/till-quantities.js";
 import { WRITE_BACK_PAUSED, periodOf, writeBackStates } from "../../data/tills.js";
 import { hasVersion9, may } from "../../data/viewer.js";
@@ -47,7 +48,7 @@ const warnings = (notices) =>
 
 /** @param {StoreStatus} status */
 function openPause({ storeId, silent }) {
-  openDialog(text.pauseIn({ store: storeId }), {
+  openDialog(text.pauseIn({ store: storeName(storeId) }), {
     content: [h("p", {}, text.pauseExplained()), silent && banner("warn", text.pauseWhileSilent())],
     submit: text.pause(),
     async act({ key }) {
@@ -61,7 +62,7 @@ function openPause({ storeId, silent }) {
 async function openResume(store) {
   const notices = await pauseNotices(store);
   const approves = notices.length > 0;
-  openDialog(text.resumeIn({ store }), {
+  openDialog(text.resumeIn({ store: storeName(store) }), {
     content: [h("p", {}, text.resumeExplained()), warnings(notices), approves && h("p", {}, text.resumeApproves())],
     submit: approves ? text.approveAndResume() : text.resume(),
     isDangerous: approves,

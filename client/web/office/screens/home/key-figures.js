@@ -1,5 +1,5 @@
 // @ts-check
-// The four figures that lead the home page. Each comes from the same request as the list or the report that it links to.
+// The four figures that lead the home page. Each links to the list or the report that has its details.
 
 import { h } from "../../../shared/elements.js";
 import { dateTime, number, timeOfDay } from "../../../shared/locale.js";
@@ -7,7 +7,7 @@ import { request } from "../../data/client.js";
 import { lowStockRows } from "../../data/low-stock.js";
 import { BULK_PAGE_SIZE, listOf } from "../../data/sources.js";
 import { sumByCurrency, sumOfStock } from "../../data/totals.js";
-import { hasVersion10, seesCosts } from "../../data/viewer.js";
+import { hasVersion9, hasVersion10, seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-home.js";
 import { text as common } from "../../messages/messages-office.js";
 import { money } from "../../parts/money.js";
@@ -65,7 +65,7 @@ async function stockValue() {
   const inTransit = sumByCurrency(stores.flatMap((store) => store.inTransit?.value ?? []));
   const notes = [
     inTransit.length > 0 && text.inTransit({ value: inTransit.map(money).join(" + ") }),
-    itemsWithoutCost > 0 && text.withoutCost({ count: itemsWithoutCost }),
+    itemsWithoutCost > 0 && text.withoutCost(),
   ];
   return { lines: value.map(money), notes: notes.some(Boolean) ? notes : [text.atCost()] };
 }
@@ -105,7 +105,7 @@ export function keyFigures(readSales, isLarge, signal) {
     "ul",
     { class: "o-key-figures" },
     seesCosts() && figure("value", "/reports/stock-value", text.stockValue(), isLarge ? reusing(stockValue) : stockValue),
-    figure("sold", "/reports", common.itemsSold(), async () => sales(await readSales()), signal),
+    figure("sold", hasVersion9() ? "/reports/items" : "/reports", common.itemsSold(), async () => sales(await readSales()), signal),
     figure("low", "/items?view=low", text.lowStock(), isLarge ? reusing(lowStock) : lowStock),
     figure("orders", "/orders", text.openOrders(), openOrders, signal),
   );

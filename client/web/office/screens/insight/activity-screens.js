@@ -7,7 +7,7 @@ import { go } from "../../app/router.js";
 import { find } from "../../data/client.js";
 import { numberFilter } from "../../data/numbered-documents.js";
 import { listOf } from "../../data/sources.js";
-import { folded } from "../../data/stores.js";
+import { folded, storeName } from "../../data/stores.js";
 import { may, requiredStore, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
@@ -121,7 +121,10 @@ export async function activityScreen({ query, signal }) {
     columns: [
       { title: common.who(), show: authorLinks },
       { title: text.lastAction(), value: ({ record }) => labelOf(record) },
-      { title: common.store(), value: ({ record }) => (isMovement(record) ? record.storeId : record.storeIds?.join(", ")) },
+      {
+        title: common.store(),
+        value: ({ record }) => (isMovement(record) ? [record.storeId] : record.storeIds)?.map(storeName).join(", "),
+      },
       timeColumn(common.when(), ({ record }) => record.at),
     ],
   });

@@ -44,9 +44,9 @@ export async function openMove(order) {
       .slice(0, MOST_TARGETS)
       .map((store) => [
         store.storeId,
-        (store.silent ? text.silentTarget : text.target)({ store: store.storeId, amount: amount(store.sellable, itemId) }),
+        (store.silent ? text.silentTarget : text.target)({ store: storeName(store.storeId), amount: amount(store.sellable, itemId) }),
       ]);
-    return select("target", [[storeId, text.stayIn({ store: storeId })], ...options]);
+    return select("target", [[storeId, text.stayIn({ store: storeName(storeId) })], ...options]);
   });
   /** @param {Attempt} attempt */
   async function act(attempt) {

@@ -8,6 +8,7 @@ import { reportedText } from "../../../shared/reporters.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
 import { lettersAbout } from "../../data/letter-bodies.js";
+import { storeName } from "../../data/stores.js";
 import { hasVersion8, hasVersion9, may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
@@ -131,11 +132,11 @@ export async function orderScreen({ ids: [orderId] }) {
   ]);
   const short = order.lines
     .filter(({ backordered }) => backordered)
-    .map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeId, item: nameOf(itemId) })));
+    .map(({ storeId, itemId }) => h("p", {}, text.lacksGoods({ store: storeName(storeId), item: nameOf(itemId) })));
   const notices = letters.map(({ storeId, kind, reason, cause }) =>
     banner(
       "warn",
-      h("p", {}, h("b", {}, text.storeReports({ store: storeId }))),
+      h("p", {}, h("b", {}, text.storeReports({ store: storeName(storeId) }))),
       cause && h("p", {}, `${causeLabel(cause)}. `, remedyOf(cause)),
       detailsOf(reason, cause),
       link(letterListUrl(kind, storeId), common.attention()),
