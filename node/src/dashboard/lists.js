@@ -34,7 +34,7 @@ function tag(id, text, state) {
 
 function due(place, { holds: open, total }) {
   const holds = open.filter((hold) => hold.expiresInMs !== null);
-  tag("due-count", total > 0 ? number(total) : "");
+  tag("due-count", holds.length > 0 ? `of ${number(total)} open` : "");
   if (holds.length === 0) return fill(place, note("No hold is about to expire", "Open holds that have an end appear here, the earliest first."));
   const line = (hold) => {
     const first = hold.lines.find((line) => line.reserved > 0) ?? hold.lines[0];
