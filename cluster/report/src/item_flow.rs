@@ -16,12 +16,17 @@ use crate::losses::{
 };
 use crate::{Count, CountLog, Lookup};
 
+/// An import or an undo restates a row's opening stock with a count at this time, which precedes all other changes.
+const OPENING_TIME: UtcMillis = UtcMillis(0);
+
 /// The counts of one row, newest first. Their differences are final only once all of them are known.
 struct RowCounts {
     /// Each has the time of the late change that it cancels, if any, and its own.
     entries: Vec<(holdfast_api::Movement, Option<UtcMillis>, UtcMillis)>,
     /// The counts that gave the row its first units.
     openings: BTreeSet<u64>,
+    /// The movements that created the row, and their times.
+    creations: Vec<(Seq, UtcMillis)>,
     /// How far back the entries depend on other counts.
     horizon: UtcMillis,
     /// The row's newest movement that has not been read.
@@ -31,6 +36,9 @@ struct RowCounts {
 impl RowCounts {
     fn add(&mut self, movement: &Movement, lookup: &impl Lookup) {
         self.unread = movement.prev_seq;
+        if movement.kind == MovementKind::Created {
+            self.creations.push((movement.seq, occurred(movement)));
+        }
         if concerns_count(movement) {
             let changed_at = changed_at(movement, lookup);
             self.horizon =
@@ -40,9 +48,15 @@ impl RowCounts {
         }
     }
 
+    /// Moves restated opening stock to the creation of its row. A creation that was not read precedes the period.
+    fn booked_at(&self, seq: u64, at: UtcMillis) -> UtcMillis {
+        let creation = self.creations.iter().find(|(created, _)| at == OPENING_TIME && created.0 < seq);
+        creation.map_or(at, |&(_, created_at)| created_at)
+    }
+
     fn column_of(&self, count: &Count) -> Column {
         match count.difference.cmp(&0) {
-            _ if self.openings.contains(&count.seq) => Column::OpeningStock,
+            _ if count.at == OPENING_TIME || self.openings.contains(&count.seq) => Column::OpeningStock,
             _ if !count.is_observation() => Column::Corrected,
             Ordering::Less => Column::Lost,
             Ordering::Equal | Ordering::Greater => Column::Found,
@@ -74,9 +88,14 @@ impl ItemFlow {
         match self.rows.iter_mut().find(|row| row.unread == movement.seq) {
             Some(row) => row.add(movement, lookup),
             None if concerns_count(movement) => {
-                let (entries, openings) = Default::default();
-                let mut row =
-                    RowCounts { entries, openings, horizon: self.books.start(), unread: movement.seq };
+                let (entries, openings, creations) = Default::default();
+                let mut row = RowCounts {
+                    entries,
+                    openings,
+                    creations,
+                    horizon: self.books.start(),
+                    unread: movement.seq,
+                };
                 row.add(movement, lookup);
                 self.rows.push(row);
             }
@@ -107,9 +126,15 @@ impl ItemFlow {
             let mut log = CountLog::default();
             for (entry, changed_at, at) in row.entries.iter().rev() {
                 let rest = log.add(entry, *changed_at, |count, sign| {
-                    self.books.add(count.at, sign * count.difference, row.column_of(count), MISSING_AT_COUNT);
+                    let at = row.booked_at(count.seq, count.at);
+                    self.books.add(at, sign * count.difference, row.column_of(count), MISSING_AT_COUNT);
                 });
-                self.books.add(changed_at.unwrap_or(*at), rest, Column::Corrected, "");
+                self.books.add(
+                    row.booked_at(entry.seq, changed_at.unwrap_or(*at)),
+                    rest,
+                    Column::Corrected,
+                    "",
+                );
             }
         }
         self.books.close()

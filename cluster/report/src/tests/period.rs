@@ -387,6 +387,26 @@ fn a_past_period_survives_an_undone_run_a_removed_row_and_a_deleted_entry() {
 }
 
 #[test]
+fn restated_opening_stock_falls_on_the_day_when_its_row_was_created() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.hour = 30;
+    shop.send(&json!({"op": "createSku", "storeId": "S3", "itemId": "mug", "available": 12}));
+    shop.send(&json!({"op": "sale", "storeId": "S3", "itemId": "mug", "qty": 1}));
+    for (hour, counted) in [(31, 0), (55, 10)] {
+        shop.hour = hour;
+        let at = "1970-01-01T00:00:00Z";
+        shop.send(
+            &json!({"op": "count", "storeId": "S3", "itemId": "mug", "counted": counted, "occurredAt": at}),
+        );
+    }
+    let days = [0, 1, 2].map(|day| periods(&shop, "S3", day, day)[0].figures);
+    assert_eq!(
+        days.map(|it| [it.opening, it.opening_stock, it.lost, it.found, it.closing]),
+        [[0; 5], [0, 10, 0, 0, 9], [9, 0, 0, 0, 9]]
+    );
+}
+
+#[test]
 fn blocked_requested_and_surplus_goods_are_in_transit_for_as_long_as_they_were() {
     let mut shop = Shop::new(MODEL_VERSION);
     let (id, block) =
