@@ -35,7 +35,10 @@ const reusing = (read) => async () => {
   return { lines, notes: [...notes, text.asOf({ time: timeOfDay(entry.at) })] };
 };
 
-/** @type {(path: string, filters?: import("../../data/client.js").Parameters) => Promise<any[] | null>} Null rather than some of the stores. */
+/**
+ * Resolves to null rather than to some of the stores.
+ * @type {(path: string, filters?: import("../../data/client.js").Parameters) => Promise<any[] | null>}
+ */
 async function everyStore(path, filters) {
   const stores = [];
   for (let pages = 0, after; pages < MOST_PAGES; pages++) {
