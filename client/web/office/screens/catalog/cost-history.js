@@ -2,8 +2,8 @@
 // An item's costs over time, and the dialog that corrects one of them.
 
 import { dateTime } from "../../../shared/locale.js";
-import { write } from "../../data/client.js";
-import { staleError } from "../../data/failures.js";
+import { at, find, write } from "../../data/client.js";
+import { problemText, staleError } from "../../data/failures.js";
 import { hasVersion10, may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
@@ -43,18 +43,13 @@ function openCorrection({ itemId, name, codes, components, unit, version }, cost
       ...dated.filter((it) => it.cost).map((it) => ({ cost: it.cost, costFrom: it.from })),
       ...(dated.at(-1)?.cost ? [] : [{ cost: null }]),
     ];
-    const commands = puts.map((put, at) => ({
-      op: "putCatalogItem",
-      itemId,
-      name,
-      codes,
-      components,
-      ...put,
-      ifVersion: at === 0 ? version : undefined,
-    }));
-    await write(attempt.uuid(JSON.stringify(commands)), "POST", "/batch", { atomic: true, commands }).catch((error) => {
-      throw error.problem?.failures?.[0]?.code === "version_conflict" ? staleError() : error;
-    });
+    const commands = puts.map((put) => ({ op: "putCatalogItem", itemId, name, codes, components, ...put }));
+    // Puts cannot form an atomic batch, so a failed `ifVersion` on the first would not stop the others.
+    if ((await find(at`/catalog/${itemId}`))?.version !== version) throw staleError();
+    /** @type {import("../../../shared/api-types.d.ts").BatchResult} */
+    const { outcomes } = await write(attempt.uuid(JSON.stringify(commands)), "POST", "/batch", { commands });
+    const refused = outcomes.find(({ status }) => status >= 400);
+    if (refused) throw new InputError(problemText(/** @type {any} */ (refused.body)));
     return { message: text.saved() };
   }
   openDialog(text.correctCost(), { content: [hint(text.correctCostHint()), amount.element, date?.element], submit: common.save(), act });
