@@ -3,12 +3,14 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::{Args, ValueEnum};
+use holdfast_engines::cluster::known_items::Units;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
+use holdfast_sdk::api::OrderDetails;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::model::{ItemId, Owner, Reference, StoreId, UtcMillis};
-use holdfast_sdk::{Client, OrderQuery};
+use holdfast_sdk::{Client, Error, OrderQuery};
 
 use crate::duration;
 use crate::retail::args::paging;
@@ -102,8 +104,15 @@ impl ListArgs {
             (query.after, query.limit) = (after, Some(size));
             client.find_order_details(&query).await.map(|page| (page.orders, page.next))
         });
-        paging::print(out, &found.await?, self.limit, list)
+        let found = found.await?;
+        let units = units_of(client, out, &found).await?;
+        paging::print(out, &found, self.limit, |orders| list(orders, &units))
     }
+}
+
+async fn units_of(client: &Client, out: &Output, orders: &[OrderDetails]) -> Result<Units, Error> {
+    let items = orders.iter().flat_map(|order| &order.lines).map(|line| line.item_id.as_str()).collect();
+    Units::for_table(client, out, items).await
 }
 
 /// The time `age` before now, or the start of 1970 if that is later.
@@ -123,7 +132,9 @@ pub async fn at_risk(client: &Client, out: &Output, row: &RowArgs, limit: usize)
     let has_more = found.next.is_some() || found.orders.len() > limit;
     found.orders.truncate(limit);
     let value = serde_json::json!({"shortBy": found.short_by, "orders": found.orders, "truncated": has_more});
-    out.print(&value, |_| list(&Vec::from_iter(found.orders.iter().cloned().map(Into::into))))?;
+    let orders = Vec::from_iter(found.orders.iter().cloned().map(Into::into));
+    let units = units_of(client, out, &orders).await?;
+    out.print(&value, |_| list(&orders, &units))?;
     let more = if has_more { "; raise --limit to see more orders" } else { "" };
     out.line(&format!("short by {}{more}", found.short_by))
 }

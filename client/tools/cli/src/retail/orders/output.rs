@@ -1,7 +1,9 @@
 //! Prints one order, or a list of orders, for `holdfast order`.
 
 use comfy_table::Table;
+use holdfast_engines::cluster::known_items::Units;
 use holdfast_engines::output::Output;
+use holdfast_engines::output::amounts::by_unit;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::row_name;
 use holdfast_engines::output::tables::{hold_lines, numbers, or_blank, sparse_table};
@@ -138,18 +140,19 @@ pub fn units(lines: &[OrderUnits]) -> String {
 }
 
 /// Formats orders, one per line.
-pub fn list(orders: &[OrderDetails]) -> Table {
+pub fn list(orders: &[OrderDetails], units: &Units) -> Table {
     let line = |order: &OrderDetails| {
-        let total =
-            |units: fn(&OrderLine) -> u64| order.lines.iter().map(units).map(u128::from).sum::<u128>();
-        let unless_zero = |total: u128| or_blank((total > 0).then_some(total));
+        let total = |qty: fn(&OrderLine) -> u64| {
+            units.total(order.lines.iter().map(|line| (&line.item_id, qty(line)))).to_vec()
+        };
+        let unless_zero = |total: Vec<_>| or_blank((!total.is_empty()).then(|| by_unit(&total)));
         vec![
             order.order_id.clone(),
             order.status.clone(),
             or_blank(order.refund_due.then_some("yes")),
             or_blank(order.owner.as_ref()),
             or_blank(order.reference.as_ref()),
-            total(|line| line.granted).to_string(),
+            by_unit(&total(|line| line.granted)),
             order.payments.len().to_string(),
             unless_zero(total(|line| line.backordered.unwrap_or(0))),
             or_blank(expected_at(order)),

@@ -45,6 +45,29 @@ async fn a_wrong_sync_is_refused_by_its_limit_or_undone_as_a_whole() {
 }
 
 #[tokio::test]
+async fn previews_plans_and_lists_keep_kilograms_apart_from_pieces() {
+    let shop = Fixture::start().await;
+    shop.write("opening.csv", "Store,SKU,Unit,Qty\nS1,MUG,,3\nS1,HAM,kg,1.5\n");
+    let shows = async |line: &str, text: &str| {
+        let (stdout, _) = shop.run(line, 0).await;
+        assert!(stdout.contains(text), "{line}: {stdout}");
+    };
+    shows("import opening.csv --dry-run", "3 units + 1.500 kg in 2 rows (0 removed, 3 + 1.500 kg added)")
+        .await;
+    let undo = format!("{} --dry-run", undo_of(&shop.json("import opening.csv", 0).await));
+    shows(&undo, "(3 + 1.500 kg removed, 0 added)").await;
+    let change = &shop.json(&undo, 0).await["stockChange"];
+    assert_eq!([&change["unitsRemoved"], &change["removedByUnit"][1]["qty"]], [1503, 1500]);
+    shows("plan safety-stock", "of 3) and 0.0% of kg (0.000 kg of 1.500 kg)").await;
+    shop.run("reserve S1/MUG=1 S1/HAM=250", 0).await;
+    shows("hold list", "1 + 0.250 kg").await;
+    shop.run("order place S1/MUG=2 S1/HAM=500", 0).await;
+    shows("order list", "2 + 0.500 kg").await;
+    shop.run("sku sale S1/HAM 2000", 0).await;
+    shows("plan counts --dry-run", "-0.500 kg").await;
+}
+
+#[tokio::test]
 async fn opening_stock_is_undone_and_imported_again_around_a_sale() {
     let shop = Fixture::start().await;
     shop.write("opening.csv", &format!("{HEADER}S1,A,10\nS1,B,5\nS1,C,-1\n"));
