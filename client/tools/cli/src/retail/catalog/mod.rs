@@ -226,6 +226,7 @@ impl CatalogCommand {
             Self::Get { item } => {
                 let entry = client.catalog_item(&item).await?;
                 out.print(&entry, |entry| table(slice::from_ref(entry)))?;
+                print_cost_history(out, &entry)?;
                 entry.version.inspect(|version| out.note(&format!("version {version}")));
                 return Ok(());
             }
