@@ -84,3 +84,41 @@ async fn oversold_rows_a_store_catalog_and_overdue_deliveries_are_listed_within_
         );
     }
 }
+
+#[tokio::test]
+async fn a_payment_is_listed_as_due_until_it_is_made_and_a_note_is_found_in_any_spelling() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let admin = cluster.leader_http().await;
+    create(&admin, "S1", "A", 5).await;
+    let order = json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}], "fulfillment": "DEFERRED"});
+    let id = admin.post("/orders", order).await.expect(201).body["orderId"].take();
+    for (step, body, due) in [
+        ("commit", json!({}), json!([])),
+        ("fulfillments", json!({"fulfillmentId": "f"}), json!([true])),
+        ("payment", json!({"paymentId": "p", "outcome": "SUCCEEDED"}), json!([])),
+    ] {
+        let response = admin.post(&format!("/orders/{}/{step}", id.as_str().unwrap()), body).await;
+        assert!(matches!(response.status, 200 | 201), "{step}: {}", response.body);
+        for query in ["", "storeId=S1&order=newest&"] {
+            let path = format!("/orders?paymentDue=true&{query}");
+            assert_eq!(listed(&admin, &path, "orders", "paymentDue").await, due, "{step}, {query}");
+        }
+    }
+
+    for reference in ["ALB-080", "ALB-800"] {
+        admin
+            .post("/inventory/S1/items/A/receive", json!({"qty": 1, "reference": reference}))
+            .await
+            .expect(200);
+    }
+    let sent_back = json!({"delta": -1, "reason": "faulty", "toSupplier": true, "reference": "DEV/7"});
+    admin.post("/inventory/S1/items/A/adjust", sent_back).await.expect(200);
+    for (query, references) in [
+        ("documentNumber=alb%2080", json!(["ALB-080"])),
+        ("documentNumber=dev-07&storeId=S1", json!(["DEV/7"])),
+        ("reference=alb%2080", json!([])),
+    ] {
+        let found = listed(&admin, &format!("/movements?{query}&"), "movements", "reference").await;
+        assert_eq!(found, references, "{query}");
+    }
+}
