@@ -178,4 +178,8 @@ rules! {
     dated_costs: 10,
     /// The shortfall of a closed transfer occurs at the time that its request states.
     shortfalls_dated: 10,
+    /// An order whose payment is due is not archived.
+    unpaid_orders_kept: 10,
+    /// The movements of a weighed line, and of the lines that an edit leaves unchanged, have reasons of their own.
+    edits_explained: 10,
 }

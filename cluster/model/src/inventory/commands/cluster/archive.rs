@@ -132,7 +132,7 @@ impl Inventory {
     fn keep_if_unpaid(&mut self, ix: OrderSlot) -> bool {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         let is_kept =
-            self.rules().orders_condensed && order.kept_unpaid().is_none() && order.is_payment_due(hold);
+            self.rules().unpaid_orders_kept && order.kept_unpaid().is_none() && order.is_payment_due(hold);
         let Some(line) = hold.lines.iter().find(|line| is_kept && line.confirmed > 0) else { return false };
         let kept = (self.row_key(line.row).store, hold.accounted_bytes());
         self.change_order_tags(ix, |tags| tags.rare.kept_unpaid = Some(kept));

@@ -162,8 +162,7 @@ impl Inventory {
         by.reason = by.reason.or(reason.as_ref());
         // The store view of release 0.5 calls a weight a substitute.
         let weighed = Reason::new(WEIGHED).ok();
-        if is_weight && self.rules().refunds_explained && by.reason.is_none_or(|it| it.as_str() == SUBSTITUTE)
-        {
+        if is_weight && self.rules().edits_explained && by.reason.is_none_or(|it| it.as_str() == SUBSTITUTE) {
             by.reason = weighed.as_ref();
         }
         self.swap_hold(step, by, ix, (hold, &content), &lines, &terms).ok()?;

@@ -71,7 +71,7 @@ impl Inventory {
     ) {
         let (after, part) = (self.open_rows(ix), OrderPart::Edit(id.clone()));
         let (added, removed) = (self.excess_over(&after, before), self.excess_over(before, &after));
-        if self.rules().refunds_explained && by.reason.is_some_and(|reason| reason.as_str() == WEIGHED) {
+        if self.rules().edits_explained && by.reason.is_some_and(|reason| reason.as_str() == WEIGHED) {
             let changed = after.iter().filter(|(row, qty)| before.get(row).is_some_and(|old| old != *qty));
             let weights = Vec::from_iter(
                 changed.filter_map(|(&row, &qty)| Some((id.clone(), self.line_on(row, qty)?))),

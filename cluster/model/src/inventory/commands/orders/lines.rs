@@ -231,7 +231,7 @@ impl Inventory {
                 (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
             });
         }
-        if self.rules().refunds_explained {
+        if self.rules().edits_explained {
             explain_unchanged_lines(&mut step.records[first_record..]);
         }
         self.change_order(ix, |order| order.hold = hold);
