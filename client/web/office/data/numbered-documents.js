@@ -29,8 +29,9 @@ export async function numberedDocuments(typed) {
   );
   const pages = await Promise.all(sources.map((source) => source(undefined, MAX_MOVEMENTS).catch(noMatches)));
   const movements = /** @type {Movement[]} */ (pages.flatMap(({ records }) => records)).filter(({ itemId, orderId }) => itemId && !orderId);
-  // A reversal would hide what kind of document it was.
-  const booked = movements.filter(({ kind }) => kind !== "REVERSED").sort((one, other) => one.seq - other.seq);
+  // A reversal would hide what kind of document it was, and a request is found among the transfers.
+  const booked = movements.filter(({ kind, reasonCode }) => kind !== "REVERSED" && reasonCode !== "TRANSFER_REQUEST");
+  booked.sort((one, other) => one.seq - other.seq);
   const keyOf = (/** @type {Movement} */ it) => JSON.stringify([it.storeId, it.reference, Boolean(it.transferId) || describe(it).factor]);
   return [...new Map(booked.map((movement) => [keyOf(movement), movement])).values()].sort((one, other) => other.seq - one.seq);
 }
