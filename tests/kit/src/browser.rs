@@ -3,9 +3,13 @@
 //!
 //! Short runs use Chromium's headless shell if it is installed. It has the same engine without the browser around it, and takes half the
 //! processor time to start and load a page. Runs at full length use the whole browser.
+//!
+//! In Chromium, `screen-guard.js` watches every page for `undefined`, untranslated texts and the like. It logs them to the console, which
+//! the driver keeps across navigations and tabs. Dropping the browser fails the test if there are any.
 
-use std::io::{Read, Write};
+use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -45,6 +49,8 @@ const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// The timeout for closing the WebDriver session.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+const SCREEN_GUARD: &str = include_str!("screen-guard.js");
 
 /// A browser, and the tab that it controls.
 pub struct Browser {
@@ -106,7 +112,34 @@ impl Browser {
         let capabilities = json!({"capabilities": {"alwaysMatch": required}});
         let created = browser.call(Method::POST, "/session", Some(capabilities)).await;
         browser.session = created["sessionId"].as_str().expect("a session").to_owned();
+        browser.guard_tab().await;
         Some(browser)
+    }
+
+    async fn guard_tab(&self) {
+        if self.driver.engine == Engine::Chromium {
+            let script = json!({"source": SCREEN_GUARD, "runImmediately": true});
+            self.command("Page.addScriptToEvaluateOnNewDocument", script).await;
+        }
+    }
+
+    /// Returns the faulty texts that have been shown since the last call, which then no longer fail the test. A test calls it after it
+    /// has shown a released page, or a user's text that looks like a fault.
+    ///
+    /// # Panics
+    /// If the driver does not respond.
+    #[must_use]
+    pub fn take_screen_faults(&self) -> Vec<String> {
+        if self.driver.engine == Engine::Firefox {
+            return Vec::new();
+        }
+        let log = self
+            .call_blocking("POST", "/se/log", r#"{"type":"browser"}"#, WAIT_LIMIT)
+            .expect("the driver responds");
+        let entries = log["value"].as_array().unwrap_or_else(|| panic!("the console cannot be read: {log}"));
+        let faults =
+            entries.iter().filter_map(|entry| entry["message"].as_str()?.split_once("screen guard: "));
+        faults.map(|(_, fault)| fault.to_owned()).collect()
     }
 
     /// Navigates to `url`.
@@ -118,6 +151,7 @@ impl Browser {
     pub async fn open_tab(&self, url: &str) {
         let tab = self.session_post("window/new", json!({"type": "tab"})).await;
         self.session_post("window", json!({"handle": tab["handle"]})).await;
+        self.guard_tab().await;
         self.open(url).await;
     }
 
@@ -131,6 +165,7 @@ impl Browser {
         })
         .await;
         self.session_post("window", json!({"handle": other})).await;
+        self.guard_tab().await;
     }
 
     /// Runs a script in every page that this tab loads from now on, before the page's own scripts.
@@ -324,21 +359,37 @@ impl Browser {
         response["value"].take()
     }
 
-    /// Ends the session, which quits the browser. Killing the driver alone would leave the browser running.
-    fn close(&self) -> std::io::Result<()> {
+    /// Sends a request of the session without the runtime, which `drop` cannot use.
+    fn call_blocking(
+        &self,
+        method: &str,
+        path: &str,
+        body: &str,
+        timeout: Duration,
+    ) -> std::io::Result<Value> {
         let mut stream = TcpStream::connect(&self.driver.address)?;
-        stream.set_read_timeout(Some(CLOSE_TIMEOUT))?;
-        let (session, address) = (&self.session, &self.driver.address);
-        write!(stream, "DELETE /session/{session} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n")?;
-        // The driver responds once the browser has quit, but never closes the connection.
-        stream.read_exact(&mut [0])
+        stream.set_read_timeout(Some(timeout))?;
+        let (session, address, length) = (&self.session, &self.driver.address, body.len());
+        let request = format!(
+            "{method} /session/{session}{path} HTTP/1.1\r\nHost: {address}\r\nContent-Length: {length}\r\n\r\n{body}"
+        );
+        stream.write_all(request.as_bytes())?;
+        // The driver never closes the connection, so the response ends with its JSON.
+        let mut reader = BufReader::new(stream);
+        reader.skip_until(b'{')?;
+        let mut values = serde_json::Deserializer::from_reader(b"{".chain(reader)).into_iter();
+        Ok(values.next().expect("the input starts with a brace")?)
     }
 }
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // The driver is killed even if the session cannot be closed.
-        let _ = self.close();
+        let faults =
+            (!std::thread::panicking()).then(|| catch_unwind(AssertUnwindSafe(|| self.take_screen_faults())));
+        // Ending the session quits the browser, which killing the driver alone would leave running.
+        let _ = self.call_blocking("DELETE", "", "", CLOSE_TIMEOUT);
+        let faults = faults.transpose().unwrap_or_else(|panic| resume_unwind(panic)).unwrap_or_default();
+        assert!(faults.is_empty(), "a page has shown faulty texts: {faults:#?}");
     }
 }
 

@@ -1,4 +1,4 @@
-//! This build replaces the page that a phone has cached from release 0.4, and serves every URL of that release.
+//! This build replaces the page that a phone has cached from release 0.4, and keeps the URLs of that release's files.
 
 use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
@@ -17,6 +17,9 @@ const CACHES: &str = "caches.keys().then(arguments[0]);";
 /// Release 0.4 does not have this module.
 const RUNS_THIS_BUILD: &str =
     "return performance.getEntriesByType('resource').some(({name}) => name.endsWith('/store-queue.js'));";
+/// The dashboard's modules for the panels that are now in the back office.
+const REMOVED_PANELS: [&str; 8] =
+    ["attention", "bars", "lookup", "names", "records", "report", "search", "worklists"];
 
 async fn queue(browser: &Browser) -> Value {
     browser.until("the stored rows are shown", "document.querySelector('#store-rows')").await;
@@ -62,6 +65,8 @@ async fn a_phone_that_cached_the_page_of_dc21c3a_upgrades_with_its_queue_whole()
     })
     .await;
 
+    // The released page is not held to the screen guard.
+    drop(browser.take_screen_faults());
     browser.reload().await;
     assert_eq!(queue(&browser).await, queued);
     assert_eq!(browser.run(RUNS_THIS_BUILD).await, true);
@@ -72,11 +77,16 @@ async fn a_phone_that_cached_the_page_of_dc21c3a_upgrades_with_its_queue_whole()
 }
 
 #[tokio::test]
-async fn every_file_of_dc21c3a_is_still_served_at_its_url() {
+async fn the_files_of_dc21c3a_keep_their_urls_except_for_the_removed_panels() {
     let release = ReleasedPage::unpack().release;
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let node = cluster.leader_http().await.with_key(None);
+    let removed = REMOVED_PANELS.map(|name| format!("/dashboard/operator-{name}.js"));
     for (path, headers) in release["headers"].as_object().unwrap() {
+        if removed.contains(path) {
+            node.get(path).await.expect_problem(404, "unknown_route");
+            continue;
+        }
         assert_eq!(
             headers["content-type"],
             node.get(path).await.expect(200).header("content-type"),
