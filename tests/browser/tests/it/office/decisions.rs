@@ -27,6 +27,8 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     let paid = pay_for_goods_that_are_gone(&desk, &admin).await;
     record_a_providers_refund(&desk, &admin, &paid).await;
     pay_an_order_that_moves(&desk, &admin).await;
+    collect_for_a_weighed_order(&desk, &admin).await;
+    find_documents_by_number(&desk, &admin).await;
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
     count_after_a_double_receipt(&desk, &admin).await;
@@ -254,6 +256,48 @@ async fn pay_an_order_that_moves(desk: &Desk, admin: &Http) {
     desk.save("The goods now come from S2").await;
     desk.sees(&format!("{HISTORY} li:nth-child(2)"), "Moved, and now in S2").await;
     desk.sees(&format!("{HISTORY} li:nth-child(3)"), "Order paid").await;
+}
+
+async fn collect_for_a_weighed_order(desk: &Desk, admin: &Http) {
+    put(admin, "/catalog/BRIE", json!({"name": "Brie", "unit": {"name": "kg", "decimals": 3}})).await;
+    create(admin, "S4", "BRIE", 5000).await;
+    create(admin, "S4", "JAM", 9).await;
+    let lines = [line("S4", "JAM", 2), line("S4", "BRIE", 750)];
+    let body = json!({"fulfillment": "DEFERRED", "reference": "LATER-1", "lines": lines});
+    let id = admin.post("/orders", body).await.expect(201).body["orderId"].take();
+    let order = format!("/orders/{}", id.as_str().unwrap());
+    admin.post(&format!("{order}/commit"), json!({})).await.expect(200);
+    let edit = json!({"editId": "w", "reason": "weighed", "lines": [lines[0], line("S4", "BRIE", 780)]});
+    let edited = put(admin, &format!("{order}/lines"), edit).await.expect(200).body;
+    assert_fields(&edited, json!({"edits": [{"weighed": [line("S4", "BRIE", 780)]}]}));
+    admin.post(&format!("{order}/fulfillments"), json!({"fulfillmentId": "f"})).await.expect(200);
+
+    desk.open("/orders?status=PAYMENT_DUE").await;
+    desk.sees("tbody", "LATER-1").await;
+    desk.section("Home").await;
+    desk.click(".o-tiles a", "1Payments due").await;
+    desk.follow("LATER-1").await;
+    desk.sees(&format!("{HISTORY} li:nth-child(3)"), "Brie: weighed 0.780 kg").await;
+    desk.sees(&format!("{HISTORY} li:nth-child(4)"), "Order handed over").await;
+    desk.act("record-payment").await;
+    desk.fill("[name=amount]", "12").await;
+    desk.fill("[name=currency]", "EUR").await;
+    desk.save("12.00 EUR").await;
+    assert_eq!(admin.get("/orders?paymentDue=true&storeId=S4").await.body["orders"], json!([]));
+}
+
+async fn find_documents_by_number(desk: &Desk, admin: &Http) {
+    let receipt = json!({"qty": 6, "reference": "NOTE-077"});
+    admin.post("/inventory/S4/items/JAM/receive", receipt).await.expect(200);
+    let sent_back = json!({"delta": -1, "toSupplier": true, "reason": "mouldy", "reference": "RET-5"});
+    admin.post("/inventory/S4/items/JAM/adjust", sent_back).await.expect(200);
+    for (typed, number) in [("note 77", "NOTE-077"), ("ret-5", "RET-5")] {
+        desk.search(typed, "Movements").await;
+        desk.sees("tbody", number).await;
+        assert_eq!(desk.count("tbody tr").await, 1);
+    }
+    desk.open("/movements?movements.q=note77").await;
+    desk.sees("tbody", "NOTE-077").await;
 }
 
 async fn cancel_a_changed_delivery(desk: &Desk, admin: &Http) {

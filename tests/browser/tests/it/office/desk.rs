@@ -22,6 +22,13 @@ const WATCH: &str = "
 const ANY_CERTIFICATE: &str = "--ignore-certificate-errors";
 const IS_IDLE: &str = "document.querySelector('h1') && !document.querySelector('[aria-busy]')";
 
+/// Names the elements that hide content sideways or reach beyond the window. Those of one pixel are for screen readers.
+const CLIPPED: &str = "
+    const isClipped = (it) => it.getBoundingClientRect().right > document.documentElement.clientWidth + 1
+        || (it.scrollWidth > it.clientWidth + 1 && getComputedStyle(it).overflowX !== 'visible' && !it.matches('input, select'));
+    const isShown = (it) => it.checkVisibility() && it.clientWidth > 1 && !it.closest('thead, svg');
+    return [...document.querySelectorAll('body *')].filter((it) => isShown(it) && isClipped(it)).map((it) => it.cloneNode().outerHTML);";
+
 pub struct Desk {
     pub browser: Browser,
     origin: String,
@@ -63,7 +70,7 @@ impl Desk {
 
     pub async fn sign_in(&self, key: &str) {
         self.fill("#key", &format!("{key}{ENTER}")).await;
-        self.sees(".o-nav", "").await;
+        self.sees(".o-top", "").await;
         self.idle().await;
     }
 
@@ -156,12 +163,22 @@ impl Desk {
         self.clicks.take()
     }
 
-    /// Checks the screen for faults and accessibility, and saves a screenshot of it.
+    /// Checks that the screen and its dialog fit a small phone.
+    pub async fn fits_a_phone(&self, name: &str) {
+        let size = self.browser.run("return [innerWidth, innerHeight];").await;
+        let [width, height] = serde_json::from_value(size).unwrap();
+        self.browser.resize(360, 780, false).await;
+        assert_eq!(self.browser.run(CLIPPED).await, json!([]), "{name} is clipped on a phone");
+        self.browser.resize(width, height, false).await;
+    }
+
+    /// Checks the screen for faults, accessibility and clipping, and saves a screenshot of it.
     pub async fn inspect(&self, name: &str) {
         self.idle().await;
         self.browser.screenshot_of_viewport(&format!("office-{name}")).await;
         assert_eq!(self.browser.run("return sessionStorage.getItem('faults');").await, json!(null), "{name}");
         let findings = all_axe_findings(&self.browser).await;
         assert!(findings.is_empty(), "{name}: {findings:#?}");
+        self.fits_a_phone(name).await;
     }
 }

@@ -43,6 +43,7 @@ async fn a_token_gets_only_its_stores_and_actions_and_a_forged_sign_in_is_refuse
         "/stores/S1/items/MUG",
         &order,
         "/transfers",
+        "/supplier-orders",
         "/stocktakes",
         "/attention",
         "/reports",
@@ -50,7 +51,7 @@ async fn a_token_gets_only_its_stores_and_actions_and_a_forged_sign_in_is_refuse
     ] {
         desk.open(path).await;
         assert_eq!(desk.count(".o-problem").await, 0, "{path}");
-        let writes = "main [data-action]:not([data-action=download], [data-action=more], [data-action=last-month], [data-action=this-month]), [href='/upload'], [href^='/transfers/new']";
+        let writes = "main [data-action]:not([data-action=download], [data-action^=more], [data-action=last-month], [data-action=this-month]), [href='/upload'], [href^='/transfers/new'], [href^='/supplier-orders/']";
         assert_eq!(desk.count(writes).await, 0, "{path}");
     }
     desk.open("/stores/S2").await;
@@ -92,6 +93,7 @@ async fn a_tab_that_was_at_another_site_replays_no_token_and_stays_signed_out() 
     desk.act("provider").await;
     desk.sees("h1", "Items").await;
     browser.open_tab(&office.url("/items")).await;
+    browser.resize(1280, 800, false).await;
     desk.sees("h1", "Items").await;
 
     // Each tab renews while the other is away and cannot hear of it.

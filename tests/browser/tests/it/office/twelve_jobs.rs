@@ -5,6 +5,7 @@ use holdfast_kit::{SignInProvider, eventually};
 use serde_json::{Value, json};
 
 use super::desk::{Desk, ENTER, visible};
+use super::layout::lists_fit_a_laptop_and_a_phone;
 use super::sample::Sample;
 use crate::scanner::{Separator, scan_label};
 
@@ -25,6 +26,8 @@ async fn head_office_does_its_twelve_jobs_without_a_terminal() {
     desk.sees(".o-tiles", "Sales not booked").await;
     desk.inspect("home").await;
     done("11. sign in");
+    lists_fit_a_laptop_and_a_phone(&desk).await;
+    done("look at the lists on a laptop and on a phone");
     compare_home_with_the_api(&desk, &chain).await;
     done("open the low stock");
     find_an_item(&desk, &chain).await;
@@ -63,7 +66,7 @@ async fn find_an_item(desk: &Desk, chain: &Sample) {
     desk.search("casserole", CASSEROLE).await;
     let rows = chain.get("/items/K-2006").await;
     let expected = listed(&rows, "rows").iter().map(|row| json!([row["storeId"], row["onHand"].to_string()]));
-    let script = "return [...document.querySelectorAll('tbody tr')].map(({cells}) => [cells[0].querySelector('a').pathname.split('/')[2], cells[1].innerText]);";
+    let script = "return [...document.querySelectorAll('[data-list=item-stores] tbody tr')].map(({cells}) => [cells[0].querySelector('a').pathname.split('/')[2], cells[1].innerText]);";
     assert_eq!(desk.browser.run(script).await, Value::from_iter(expected));
     desk.inspect("item").await;
 }
@@ -92,7 +95,7 @@ async fn change_an_order(desk: &Desk, chain: &Sample) {
     desk.inspect("move").await;
     desk.save("was moved").await;
     assert_fields(&order().await, json!({"lines": [{"storeId": "Leeds", "reserved": 1}]}));
-    desk.sees(".o-entries li", &format!("Moved, and now in Leeds{CLERK}")).await;
+    desk.sees(".o-entries li", &format!("Moved, and now in Leeds Briggate{CLERK}")).await;
     assert_eq!(chain.get("/oversold").await["rows"], json!([]));
 
     desk.act("refund").await;
@@ -132,7 +135,7 @@ async fn settle_dead_letters(desk: &Desk, chain: &Sample) {
     desk.follow("Notices").await;
     desk.follow("Handed over although").await;
     desk.follow("Order WEB-1003").await;
-    desk.sees(".o-banner", "Bristol has reported").await;
+    desk.sees(".o-banner", "Bristol Harbourside has reported").await;
     desk.browser.run("history.back();").await;
     desk.act("dismiss").await;
     desk.save("dismissed").await;
@@ -153,9 +156,12 @@ async fn compare_home_with_the_api(desk: &Desk, chain: &Sample) {
     let digits = async |selector: &str| {
         desk.browser.text(selector).await.replace(|it: char| !it.is_ascii_digit(), "").parse::<i64>().unwrap()
     };
-    let (mut value, mut low, mut casseroles) = (0, 0, 0);
+    let (mut euros, mut pounds, mut low, mut casseroles) = (0, 0, 0, 0);
     for store in listed(&chain.get("/report/stock-value").await, "stores") {
-        value += store["value"][0]["amountMinor"].as_i64().unwrap_or(0);
+        for value in listed(store, "value") {
+            let sum = if value["currency"] == "EUR" { &mut euros } else { &mut pounds };
+            *sum += value["amountMinor"].as_i64().unwrap();
+        }
         let rows = format!("/inventory/{}/items?", store["storeId"].as_str().unwrap());
         low += chain.get(&format!("{rows}lowOrSoldOut=true")).await["rows"].as_array().unwrap().len();
         casseroles +=
@@ -166,10 +172,15 @@ async fn compare_home_with_the_api(desk: &Desk, chain: &Sample) {
     let sold = report["total"]["soldItems"].as_i64().unwrap();
     let open = listed(&chain.get("/orders?status=OPEN").await, "orders").len();
     assert_eq!(desk.count(".o-bars li").await, 28);
-    for (figure, expected) in [("value", value), ("sold", sold), ("low", low as i64), ("orders", open as i64)]
-    {
-        assert!(expected > 0, "the sample has no {figure}");
-        assert_eq!(digits(&format!("[data-figure={figure}] b")).await, expected, "{figure}");
+    for (figure, expected) in [
+        ("[data-figure=value] b", euros),
+        ("[data-figure=value] b + b", pounds),
+        ("[data-figure=sold] b", sold),
+        ("[data-figure=low] b", low as i64),
+        ("[data-figure=orders] b", open as i64),
+    ] {
+        assert!(expected > 0, "the sample has nothing for {figure}");
+        assert_eq!(digits(figure).await, expected, "{figure}");
     }
     assert_eq!(desk.count(".o-tiles a[href='/attention/tills']").await, 0, "an empty list has no tile");
     desk.click("[data-figure=low]", "").await;
@@ -346,7 +357,6 @@ async fn report_and_download(desk: &Desk, chain: &Sample) {
 /// Accepts the first suggestion of a plan, and returns its store and item.
 async fn accept_first(desk: &Desk, plan: &str) -> (String, String) {
     desk.click(".o-tabs a", plan).await;
-    desk.act("plan").await;
     desk.click("[name=line]", "").await;
     desk.inspect(&plan.to_lowercase().replace(' ', "-")).await;
     desk.act("accept").await;

@@ -81,6 +81,10 @@ async fn one_label_or_one_number_picks_a_weighed_line() {
     phone.shows(".s-heading", "0,510 kg de 0,500 kg").await;
     hand_over(&phone, "WEB-3").await;
     reconnect(&phone).await;
+    phone.tab("stock").await;
+    phone.open(cheese).await;
+    phone.shows(".s-movements", "Pesado para un pedido").await;
+    assert!(!phone.browser.text(".s-movements").await.contains("sustitución"));
 
     assert_eq!(cheese.on_hand(&admin).await, 5000 - 515 - 480 - 510);
     for path in &orders {
