@@ -69,9 +69,17 @@ impl TaggedItem {
         self.earlier_costs = (!kept.is_empty()).then(|| kept.into());
     }
 
-    /// Sets the cost from `now` on. It replaces no earlier cost even if the clock has been put back.
+    /// Sets the cost from `now` on. It replaces no earlier cost even if the clock has been put back. A first cost gets no date,
+    /// so that a change which is then dated in the past does not replace it.
     pub(crate) fn change_cost(&mut self, now: UtcMillis, cost: Option<Amount>) {
-        let from = if now < self.cost_since { UtcMillis(self.cost_since.0.saturating_add(1)) } else { now };
+        let is_first = self.cost.is_none() && !self.has_cost_history();
+        let from = if is_first {
+            UtcMillis(0)
+        } else if now < self.cost_since {
+            UtcMillis(self.cost_since.0.saturating_add(1))
+        } else {
+            now
+        };
         self.set_cost_from(from, cost);
     }
 
