@@ -108,6 +108,11 @@ export const text = messages({
     es: "Los dos artículos registraron la misma mercadería.",
     pt: "Os dois itens registraram a mesma mercadoria.",
   },
+  mergeChangesCosts: {
+    en: "The costs differ. Both items will be valued at the costs of the item to keep, also in past months.",
+    es: "Los costos son distintos. Los dos artículos se valorarán con los del artículo que se conserva, también en los meses anteriores.",
+    pt: "Os custos são diferentes. Os dois itens serão avaliados pelos custos do item que fica, inclusive nos meses anteriores.",
+  },
   mergeIsFinal: {
     en: "A merge cannot be undone.",
     es: "Una unificación no se puede deshacer.",
@@ -231,6 +236,16 @@ export const text = messages({
     pt: "Escolha uma data entre a do custo anterior e a do seguinte.",
   },
   fromTheStart: { en: "The start", es: "El inicio", pt: "O início" },
+  alsoEarlier: {
+    en: "Also covers earlier dates",
+    es: "Cubre también las fechas anteriores",
+    pt: "Cobre também as datas anteriores",
+  },
+  replacesCost: {
+    en: "This date removes the cost of {cost} from the history (start: {time}).",
+    es: "Esta fecha elimina del historial el costo de {cost} (inicio: {time}).",
+    pt: "Esta data remove do histórico o custo de {cost} (início: {time}).",
+  },
   correctCost: { en: "Correct", es: "Corregir", pt: "Corrigir" },
   correctCostHint: {
     en: "Use this for a mistyped cost. The reports change for the time in which it applied. For a new cost, edit the item.",

@@ -24,6 +24,21 @@ export const text = messages({
     es: "La mercadería nunca salió, y vuelve al stock de {store}.",
     pt: "A mercadoria nunca saiu, e volta ao estoque de {store}.",
   },
+  cancelAsShipped: {
+    en: "Date it at the shipment ({time})",
+    es: "Usar la fecha del envío ({time})",
+    pt: "Usar a data do envio ({time})",
+  },
+  cancelAsShippedHint: {
+    en: "Reports then show no goods in transit from that time on.",
+    es: "Así los informes no muestran mercadería en tránsito desde ese momento.",
+    pt: "Assim os relatórios não mostram mercadoria em trânsito a partir desse momento.",
+  },
+  beforeShipment: {
+    en: "The date is before the shipment ({day}). If the goods left earlier, cancel the transfer and create it again with its date.",
+    es: "La fecha es anterior al envío ({day}). Si la mercadería salió antes, cancele la transferencia y créela de nuevo con su fecha.",
+    pt: "A data é anterior ao envio ({day}). Se a mercadoria saiu antes, cancele a transferência e crie-a de novo com a sua data.",
+  },
   linesCancelled: {
     en: { one: "{count} line was cancelled.", other: "{count} lines were cancelled." },
     es: { one: "Se canceló {count} línea.", other: "Se cancelaron {count} líneas." },

@@ -48,6 +48,11 @@ export const text = messages({
       other: "{count} itens não têm custo e faltam nestes valores. Um item conta uma vez em cada loja.",
     },
   },
+  negativeValue: {
+    en: "A closing value or a value in transit is negative. Look for a missing receipt or a wrong date in:",
+    es: "Las existencias finales o el valor en tránsito son negativos. Busque una recepción que falte o una fecha equivocada en:",
+    pt: "O estoque final ou o valor em trânsito é negativo. Procure um recebimento que falte ou uma data errada em:",
+  },
   nothingValued: {
     en: "No item with a cost had stock or movements on these days. Choose another month.",
     es: "Ningún artículo con costo tuvo existencias ni movimientos en estos días. Elija otro mes.",

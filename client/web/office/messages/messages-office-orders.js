@@ -15,6 +15,21 @@ export const text = messages({
     es: "Los pedidos terminados permanecen hasta que se archivan.",
     pt: "Os pedidos concluídos ficam até serem arquivados.",
   },
+  awaitingOnlinePayment: {
+    en: "Awaiting online payment",
+    es: "Esperan pago en línea",
+    pt: "Aguardam pagamento online",
+  },
+  noneAwaitingPayment: {
+    en: "No order is awaiting an online payment.",
+    es: "Ningún pedido espera un pago en línea.",
+    pt: "Nenhum pedido aguarda pagamento online.",
+  },
+  payLaterElsewhere: {
+    en: "Orders to be paid later are under “Open”, and once handed over under “Payments due”.",
+    es: "Los pedidos que se pagan después están en “Abiertos” y, una vez entregados, en “Cobros pendientes”.",
+    pt: "Os pedidos a pagar depois ficam em “Em aberto” e, após a entrega, em “Pagamentos a receber”.",
+  },
   noOrders: { en: "No such orders.", es: "No hay pedidos así.", pt: "Não há pedidos assim." },
   short: { en: "Short of stock", es: "Falta stock", pt: "Falta estoque" },
   lacksGoods: {

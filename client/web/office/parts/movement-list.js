@@ -68,7 +68,7 @@ function what(record) {
 
 /** @param {LedgerRecord} record */
 function why(record) {
-  if (!record.reason || (isMovement(record) && record.alreadyCounted)) return "";
+  if (!record.reason || (isMovement(record) && record.alreadyCounted) || labelOf(record) === movementText.weighed()) return "";
   // The label says that the goods went back to the supplier.
   if (isMovement(record) && record.reasonCode === "SUPPLIER_RETURN")
     return reasonText(record.reason.replace(/^supplier return(: |$)/i, ""));

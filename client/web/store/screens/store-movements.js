@@ -5,7 +5,7 @@ import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
 import { text } from "../../shared/messages/messages-movements.js";
 import { REVERSALS, describe } from "../../shared/movement-labels.js";
-import { reasonText } from "../../shared/store-reasons.js";
+import { WEIGHED, reasonText } from "../../shared/store-reasons.js";
 import { readBacklog, recentMovements } from "../data/store-activity.js";
 import { amount, signed } from "../data/store-amounts.js";
 import { badge, button, emptyState, heading, itemLink, loading, userText } from "../store-dom.js";
@@ -20,9 +20,9 @@ const LATE_MS = 60_000;
  * When a movement occurred, who made it, and why.
  * @param {Movement} movement
  */
-function byline({ at, occurredAt = at, actor, staff, reason, reasonCode, alreadyCounted, reference }) {
+function byline({ kind, at, occurredAt = at, actor, staff, reason, reasonCode, alreadyCounted, reference }) {
   const name = staff ?? actor;
-  const isExplainedByLabel = alreadyCounted || reasonCode === "MATCHED";
+  const isExplainedByLabel = alreadyCounted || reasonCode === "MATCHED" || (kind === "COMMITTED" && reason === WEIGHED);
   const details = [
     staff && actor ? text.byStaff({ staff, device: actor }) : name && text.by({ name }),
     reason && !isExplainedByLabel && reasonText(reason),

@@ -1,6 +1,7 @@
 // @ts-check
 // An item's costs over time, and the dialog that corrects one of them.
 
+import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { at, find, write } from "../../data/client.js";
 import { problemText, staleError } from "../../data/failures.js";
@@ -19,6 +20,21 @@ import { costDateField, costFields, costLabel } from "./detail-fields.js";
 
 /** No cost is older, so one from this time replaces all others. */
 const EARLIEST = "1970-01-01T00:00:00Z";
+
+/** @type {(entry: CatalogItem) => DatedCost[]} Oldest first. */
+const costsOf = ({ costHistory, cost }) => costHistory ?? (cost ? [{ from: EARLIEST, cost }] : []);
+
+/** @type {(entry: CatalogItem, put: { cost?: Parameters<typeof money>[0] | null, costFrom?: string }) => string[]} As warnings. */
+export const replacedCosts = (entry, { cost, costFrom }) =>
+  costsOf(entry)
+    .filter((it) => costFrom && it.cost && Date.parse(it.from) >= Date.parse(costFrom) && money(it.cost) !== money(cost ?? {}))
+    .map((it) => text.replacesCost({ cost: money(it.cost ?? {}) ?? "", time: dateTime(it.from) }));
+
+/** @type {(cost: DatedCost, isFirst: boolean) => import("../../../shared/components.js").Child[]} */
+function startOf({ from }, isFirst) {
+  if (Date.parse(from) === 0) return [text.fromTheStart()];
+  return [dateTime(from), isFirst && h("small", { class: "o-below" }, text.alsoEarlier())];
+}
 
 /**
  * A dated cost replaces the later ones, so the batch puts those again.
@@ -57,7 +73,7 @@ function openCorrection({ itemId, name, codes, components, unit, version }, cost
 
 /** @param {CatalogItem} entry */
 export async function costHistoryCard(entry) {
-  const costs = entry.costHistory ?? (entry.cost ? [{ from: EARLIEST, cost: entry.cost }] : []);
+  const costs = costsOf(entry);
   const mayCorrect = may.editCatalog() && !entry.mergedInto;
   if (!hasVersion10() || costs.length < (mayCorrect ? 1 : 2)) return null;
   return listCard({
@@ -68,7 +84,7 @@ export async function costHistoryCard(entry) {
     isDownloadable: false,
     pageSize: 10,
     columns: [
-      { title: text.costFrom(), show: (it) => (it === costs[0] ? text.fromTheStart() : dateTime(it.from)) },
+      { title: text.costFrom(), show: (it) => startOf(it, it === costs[0]) },
       { title: costLabel(entry.unit), show: ({ cost }) => money(cost ?? {}) ?? "—", isNumber: true },
       mayCorrect && {
         title: common.actions(),

@@ -18,6 +18,8 @@ import { openDialog } from "../../parts/forms.js";
 import { action, banner } from "../../parts/layout.js";
 import { balanceUrl, itemUrl } from "../../parts/links.js";
 import { storeLabel } from "../../parts/marks.js";
+import { confirmedQuestions } from "../stock/entry-questions.js";
+import { replacedCosts } from "./cost-history.js";
 import { detailFields } from "./detail-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
@@ -127,11 +129,14 @@ async function put({ key }, item, body, version) {
 /** @param {CatalogItem} entry */
 export async function openEditItem(entry) {
   const fields = entryFields(entry, await categoryNames());
+  const questions = confirmedQuestions();
   async function act(/** @type {import("../../parts/forms.js").Attempt} */ attempt) {
-    await put(attempt, entry.itemId, fields.read(), entry.version);
+    const body = fields.read();
+    questions.ask(replacedCosts(entry, body));
+    await put(attempt, entry.itemId, body, entry.version);
     return { message: text.saved() };
   }
-  openDialog(text.editItem({ item: nameOf(entry.itemId) }), { content: fields.elements, submit: common.save(), act });
+  openDialog(text.editItem({ item: nameOf(entry.itemId) }), { content: [fields.elements, questions.element], submit: common.save(), act });
 }
 
 /** @type {(key: string, storeId: string, itemId: string, available: number) => Promise<unknown>} */

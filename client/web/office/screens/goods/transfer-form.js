@@ -15,6 +15,7 @@ import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, endOfDay, field, input, optional, radio, storeInput } from "../../parts/fields.js";
 import { isUnknown, writeForm } from "../../parts/forms.js";
 import { action, actionLink, banner, card, hint, page } from "../../parts/layout.js";
+import { noteDateField } from "../stock/note-date-field.js";
 import { duplicateGuard } from "./transfer-duplicates.js";
 import { currentSection, isInSupplierOrders } from "./transfer-labels.js";
 import { lineEditor, referenceInput } from "./transfer-lines.js";
@@ -62,7 +63,8 @@ export async function newTransferScreen({ query, signal }) {
   const [later, now] = [radio("leaves", "later", !draft?.leavesNow), radio("leaves", "now", draft?.leavesNow)];
   const lines = lineEditor(async () => (await from?.read()) ?? "");
   from?.control.addEventListener("change", lines.showAllStock);
-  const controls = [from?.control ?? supplier, to.control, date, reference];
+  const departure = noteDateField();
+  const controls = [from?.control ?? supplier, to.control, date, reference, departure.inputs.date, departure.inputs.time];
   if (draft?.lines.length) controls.forEach((control) => (control.value = draft.fields[control.name] ?? ""));
   if (draft?.sentId) reference.value = draft.fields.reference;
   await lines.restore(draft?.lines ?? []);
@@ -106,6 +108,8 @@ export async function newTransferScreen({ query, signal }) {
     control.addEventListener("change", () => duplicates.preview(readHeader));
   if (draft) void duplicates.preview(readHeader);
   const isRequest = () => canRequest && later.checked;
+  const showDeparture = () => departure.show(!isDelivery && !isRequest());
+  showDeparture();
 
   async function prepareCommands() {
     const entered = await readHeader();
@@ -117,7 +121,8 @@ export async function newTransferScreen({ query, signal }) {
       sentId = undefined;
       throw new InputError(text.draftWasSaved({ reference: booked.reference ?? "" }));
     }
-    const commands = wanted.map((line) => ({ op: "transfer", ...line, requested: isRequest() || undefined, expectedAt: endOfDay(date) }));
+    const timing = { requested: isRequest() || undefined, expectedAt: endOfDay(date), occurredAt: departure.read() };
+    const commands = wanted.map((line) => ({ op: "transfer", ...line, ...timing }));
     return withHeader(commands, entered, await duplicates.check(entered, wanted[0].itemId));
   }
 
@@ -127,7 +132,7 @@ export async function newTransferScreen({ query, signal }) {
   async function act({ key, isRetry }) {
     if (!isRetry || submission?.key !== key) submission = { key, commands: await prepareCommands() };
     const { commands } = submission;
-    const [{ transferId, itemId }] = commands;
+    const [{ transferId, itemId, fromStoreId }] = commands;
     const sentEarlier = sentId;
     sentId = transferId;
     const { outcomes } = await write(key, "POST", "/batch", { atomic: true, commands }).catch(async (error) => {
@@ -139,7 +144,8 @@ export async function newTransferScreen({ query, signal }) {
     });
     dropDraft();
     const sentText = isDelivery ? text.deliveryCreated : text.transferCreated;
-    const message = (isRequest() ? text.transferRequested : sentText)({ count: commands.length });
+    const created = (isRequest() ? text.transferRequested : sentText)({ count: commands.length });
+    const message = await departure.confirm(created, fromStoreId, { outcomes });
     return { message: outcomes[0].replayed && !isRetry ? documents.enteredTwice() : message, url: documentUrl(transferId) };
   }
   const header = h(
@@ -153,7 +159,7 @@ export async function newTransferScreen({ query, signal }) {
   header.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.preventDefault());
   const timing = h(
     "fieldset",
-    {},
+    { onchange: showDeparture },
     h("legend", {}, text.whenItLeaves()),
     choice(later, text.leavesLater(), text.leavesLaterHint()),
     choice(now, text.leavesNow(), text.transferExplained()),
@@ -162,6 +168,7 @@ export async function newTransferScreen({ query, signal }) {
     card(
       common.details(),
       canRequest ? [header, timing] : [hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header],
+      !isDelivery && departure.element,
     ),
     duplicates.element,
     card(common.items(), lines.elements),

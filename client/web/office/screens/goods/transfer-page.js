@@ -3,17 +3,18 @@
 
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
-import { day, number } from "../../../shared/locale.js";
+import { dateTime, day, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
+import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
 import { hasVersion10, may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { endOfDay, field } from "../../parts/fields.js";
+import { checkbox, choice, endOfDay, field } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { action, actionLink, banner, card, facts, page } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
@@ -25,31 +26,41 @@ import { closure, commandOn, redated } from "./transfer-commands.js";
 import { dueAt, isOnItsWay, isOpen, isRequested, totalOf } from "./transfer-document.js";
 import { currentSection, senderOf, statusOf, titleOf } from "./transfer-labels.js";
 import { printedNote } from "./transfer-note.js";
-import { documentUrl, documentWriter, readArrivals, readDocument } from "./transfer-records.js";
+import { checkShippedBy, documentUrl, documentWriter, readArrivals, readDepartures, readDocument } from "./transfer-records.js";
 
 /** @typedef {import("./transfer-document.js").TransferDocument} TransferDocument */
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
 
 /**
- * A button that ends lines after a confirmation. Closing those of a transfer is a loss, which can be dated.
+ * A button that ends lines after a confirmation. Those of a transfer can be dated, and a cancellation can take its shipment's time.
  * @param {TransferDocument} shipment
  * @param {{ name: string, label: string, explanation: string, commands: import("./transfer-commands.js").Command[], items?: string[],
  *   message: string }} ending
  */
 function endingAction(shipment, { name, label, explanation, commands, items, message }) {
   const save = documentWriter(shipment);
-  const isDatable = hasVersion10() && Boolean(shipment.header.fromStoreId) && commands.every(({ op }) => op === "closeTransfer");
-  return dialogAction(name, label, () => {
+  const { fromStoreId, toStoreId } = shipment.header;
+  const isCancellation = commands.some(({ op }) => op === "cancelTransfer");
+  const isDatable = Boolean(fromStoreId) && (isCancellation || hasVersion10());
+  return dialogAction(name, label, async () => {
+    const shipped = shipment.lines.filter((line) => isOnItsWay(line) && (items?.includes(line.itemId) ?? true));
+    const leftAt = isCancellation ? (await readDepartures(shipped)).at(-1) : undefined;
     const date = noteDateField();
+    const asShipped = checkbox("as-shipped");
+    asShipped.addEventListener("change", () => date.show(!asShipped.checked));
+    const shortcut = leftAt && choice(asShipped, text.cancelAsShipped({ time: dateTime(leftAt) }), text.cancelAsShippedHint());
     openDialog(label, {
-      content: [h("p", {}, explanation), isDatable && date.element],
+      content: [h("p", {}, explanation), shortcut, isDatable && date.element],
       submit: label,
       dismiss: text.goBack(),
       isDangerous: true,
       async act(attempt) {
-        const dated = commands.map((command) => ({ ...command, occurredAt: date.read() }));
+        await checkOnce(attempt, () => checkShippedBy(date, shipped));
+        const occurredAt = asShipped.checked ? leftAt : date.read();
+        const shippedIds = new Set(shipped.map(({ transferId }) => transferId));
+        const dated = commands.map((command) => (shippedIds.has(command.transferId) ? { ...command, occurredAt } : command));
         const { response } = await save(attempt, dated, items);
-        return { message: await date.confirm(message, shipment.header.toStoreId, response) };
+        return { message: await date.confirm(message, isCancellation ? fromStoreId : toStoreId, response) };
       },
     });
   });
@@ -184,7 +195,7 @@ export async function transferScreen({ ids: [transferId] }) {
     fromStoreId ? [goods.from(), storeLink(fromStoreId)] : [common.supplier(), userText(senderOf(header))],
     [goods.to(), storeLink(toStoreId)],
     [goods.expected(), expectedAt && day(expectedAt)],
-    [text.lines(), number(rows.filter(({ qty }) => qty > 0).length)],
+    [text.lines(), number(rows.filter(({ qty }) => qty > 0).length || rows.length)],
     [common.movements(), reference && link(url("/movements", { store, "movements.q": reference }), reference)],
     [common.id(), lines.length === 1 && transferId],
   ]);

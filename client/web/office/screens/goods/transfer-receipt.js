@@ -24,7 +24,7 @@ import { noteDateField } from "../stock/note-date-field.js";
 import { receipt } from "./transfer-commands.js";
 import { fingerprint, isOnItsWay } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
-import { documentUrl, documentWriter, readDocument } from "./transfer-records.js";
+import { checkShippedBy, documentUrl, documentWriter, readDocument } from "./transfer-records.js";
 
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
 /** @typedef {ItemRow & Record<"arrived" | "damaged", ReturnType<typeof quantityInput>> & { difference: HTMLElement }} Entry */
@@ -157,7 +157,8 @@ function receiptForm(shipment, transferId, entries, date) {
         expected: inTransit,
         transferIds: lines.map((line) => line.transferId),
       }));
-    await checkOnce(attempt, () => questions.check(arriving));
+    const ending = changed.flatMap(({ lines }) => lines);
+    await checkOnce(attempt, async () => (await checkShippedBy(date, ending)) && questions.check(arriving));
     const reporter = hasVersion9() ? "STAFF" : undefined;
     const closedAt = hasVersion10() ? occurredAt : undefined;
     const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, reporter, occurredAt, closedAt }));

@@ -2,6 +2,7 @@
 // Reads the lines of a transfer or a delivery from the cluster, and writes changes to them.
 
 import { newUuid } from "../../../shared/ids.js";
+import { day } from "../../../shared/locale.js";
 import { withoutReversed } from "../../../shared/questions.js";
 import { RequestError } from "../../../shared/transport.js";
 import { loadItems } from "../../data/catalog.js";
@@ -12,7 +13,7 @@ import { hasVersion9, sees } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError } from "../../parts/fields.js";
 import { readHistory } from "../stock/entry-questions.js";
-import { documentKey, documentOf, fingerprint, lineId } from "./transfer-document.js";
+import { documentKey, documentOf, fingerprint, isOnItsWay, lineId } from "./transfer-document.js";
 
 /**
  * @typedef {import("./transfer-document.js").Transfer} Transfer
@@ -78,21 +79,50 @@ export async function readDocument(transferId) {
 }
 
 /**
- * When each item's goods arrived, oldest first. A transfer stores no dates, so they come from the latest movements of the first items.
- * @type {(shipment: TransferDocument) => Promise<Map<string, string[]>>}
+ * When each item's goods moved, oldest first. A transfer stores no dates, so they come from the latest movements of the first items.
+ * @type {(storeId: string, rows: TransferDocument["rows"], kinds: string[]) => Promise<Map<string, string[]>>}
  */
-export async function readArrivals({ header: { toStoreId }, rows }) {
-  const unread = sees(toStoreId) ? rows.filter(({ received }) => received > 0).slice(0, MAX_DATED_ITEMS) : [];
-  const arrivals = new Map();
+async function readTimes(storeId, rows, kinds) {
+  const unread = storeId && sees(storeId) ? rows.slice(0, MAX_DATED_ITEMS) : [];
+  const times = new Map();
   /** @param {import("./transfer-document.js").ItemRow} row */
   async function read({ itemId, lines }) {
-    const history = await readHistory({ storeId: toStoreId, itemId });
+    const history = await readHistory({ storeId, itemId });
     const own = withoutReversed(history).filter(({ transferId }) => lines.some((line) => line.transferId === transferId));
-    const receipts = own.filter(({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN");
-    arrivals.set(itemId, receipts.map((it) => it.occurredAt ?? it.at).sort());
+    const moved = own.filter(({ kind }) => kinds.includes(kind));
+    times.set(itemId, moved.map((it) => it.occurredAt ?? it.at).sort());
   }
   while (unread.length > 0) await Promise.all(unread.splice(0, CONCURRENT_READS).map(read));
-  return arrivals;
+  return times;
+}
+
+/** @param {TransferDocument} shipment */
+export const readArrivals = ({ header, rows }) =>
+  readTimes(
+    header.toStoreId,
+    rows.filter(({ received }) => received > 0),
+    ["RECEIVED", "TRANSFER_IN"],
+  );
+
+/** @type {(lines: Transfer[]) => Promise<string[]>} When those that are in transit left their store, oldest first. */
+export async function readDepartures(lines) {
+  const shipped = lines.filter(isOnItsWay);
+  if (shipped.length === 0) return [];
+  const times = await readTimes(shipped[0].fromStoreId, documentOf(shipped).rows, ["TRANSFER_OUT"]);
+  return [...times.values()].flat().sort();
+}
+
+/**
+ * Refuses to end a transit on a day before its first shipment, which would make the goods in transit negative.
+ * @type {(date: ReturnType<typeof import("../stock/note-date-field.js").noteDateField>, lines: Transfer[]) => Promise<boolean>}
+ */
+export async function checkShippedBy(date, lines) {
+  const occurredAt = date.read();
+  if (!occurredAt) return true;
+  const [leftAt] = await readDepartures(lines);
+  if (leftAt && Date.parse(occurredAt) < new Date(leftAt).setHours(0, 0, 0, 0))
+    throw new InputError(text.beforeShipment({ day: day(leftAt) }), date.inputs.date);
+  return true;
 }
 
 /** @type {(header: Header) => Promise<Transfer[]>} The first line of each revision. Their number is the next revision. */

@@ -17,6 +17,8 @@ import { livePart } from "./live-part.js";
 
 const GRID_LINES = 5;
 const WEEK_DAYS = 7;
+/** A percentage of fewer items than this says nothing about the trend. */
+const LEAST_COMPARED = 20;
 /** A node that is still reading its ledger does so for half a second in each request. */
 const MOST_REQUESTS = 6;
 /** The figure and the chart poll at about the same time, and share a report that is this fresh. */
@@ -46,7 +48,7 @@ function trend(sold, isComparable) {
     "div",
     { class: "o-title" },
     hint(text.lastWeek({ count: last })),
-    isComparable && before > 0 && badge(text.againstWeekBefore({ change }), percent > 0 ? "good" : undefined),
+    isComparable && before >= LEAST_COMPARED && badge(text.againstWeekBefore({ change }), percent > 0 ? "good" : undefined),
   );
 }
 

@@ -8,7 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { minorDigits } from "../../data/currencies.js";
 import { STORE_CHANGES, TRANSIT_CHANGES, monthOf, sumOfPeriod } from "../../data/periods.js";
 import { listOf, readAll } from "../../data/sources.js";
-import { recordOf, storeName } from "../../data/stores.js";
+import { allStores, recordOf, storeName } from "../../data/stores.js";
 import { hasVersion10, hasVersion9, seesCosts } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
@@ -36,6 +36,12 @@ const OTHER_CHANGES = STORE_CHANGES.filter((line) => !MAIN_CHANGES.includes(line
 
 /** @type {(row: Row, summed: Line[]) => number} */
 const sumOf = (row, summed) => summed.reduce((sum, line) => sum + row[line], 0);
+
+/** @param {Row} row */
+const isBlank = (row) => Object.values(row).every((value) => typeof value !== "number" || value === 0);
+
+/** @param {Row} row */
+const isNegative = (row) => Math.min(row.closing, row.inTransitOpening, row.inTransitClosing) < 0;
 
 /** @type {(row: Row, ...summed: Line[]) => string} */
 const balance = (row, ...summed) => number(sumOf(row, summed), minorDigits(row.currency));
@@ -167,7 +173,11 @@ export async function monthScreen({ query }) {
   const { from, to, timeZone, ledgerStartsAt } = period;
   const partsOf = (/** @type {string} */ store) => parts.filter((part) => part.storeId === store);
   const totals = rowsOf(parts);
-  const rows = [...new Set(parts.map((part) => part.storeId))].flatMap((store) => rowsOf(partsOf(store), store, totals[0]?.currency));
+  const all = [...new Set(parts.map((part) => part.storeId))].flatMap((store) => rowsOf(partsOf(store), store, totals[0]?.currency));
+  // The ledger still has a store that an undone upload created.
+  const existing = all.some(isBlank) ? await allStores() : [];
+  const rows = all.filter((row) => !isBlank(row) || existing.includes(row.storeId ?? ""));
+  const negative = new Set(rows.filter(isNegative).map((row) => storeName(row.storeId ?? "")));
   const withoutCost = parts.reduce((sum, part) => sum + part.itemsWithoutCost, 0);
   const zone = query.get("zone");
   const [filter, list] = await Promise.all([
@@ -180,7 +190,7 @@ export async function monthScreen({ query }) {
       source: rows,
       totals,
       // A printout must have every store.
-      pageSize: rows.length,
+      pageSize: all.length,
       columns: columns((store) => url("/reports/items", { store, from, to, zone }), totals.length > 1),
     }),
   ]);
@@ -193,6 +203,7 @@ export async function monthScreen({ query }) {
     !hasVersion10() && banner("warn", text.needsUpgrade()),
     ledgerStartsAt ? banner("warn", insight.trimmedIntoOpening({ time: dateTime(ledgerStartsAt) })) : null,
     withoutCost > 0 && banner("warn", text.withoutCost({ count: withoutCost })),
+    negative.size > 0 && banner("warn", text.negativeValue(), " ", userText([...negative].join(", "))),
     ...totals.map((total) => statements(total, url("/reports/stock-value", { store: storeId, at: to, zone }))),
     totals.length > 0 ? list : h("div", { class: "o-card" }, emptyState("", text.nothingValued())),
     totals.length > 0 && hint(text.explained()),

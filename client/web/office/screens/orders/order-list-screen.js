@@ -87,19 +87,21 @@ export async function ordersScreen({ query }) {
   const views = known.filter((name) => (name !== "REFUND_HELD" || hasVersion9()) && (name !== "PAYMENT_DUE" || hasVersion10()));
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const selection = view === "PAYMENT_DUE" ? { paymentDue: true } : { status: view !== "ALL" && view };
+  const titleOf = (/** @type {typeof view} */ name) => (name === "PLACED" ? text.awaitingOnlinePayment() : orderStatuses[name]());
   const list = await listCard({
     ...orderList({ showsDue: view === "REFUND_DUE", showsHeld: view === "REFUND_HELD" }),
-    title: orderStatuses[view](),
+    title: titleOf(view),
     source: listOf("/orders", "orders", { storeId, reference, ...selection, order: hasVersion9() && "newest" }),
     filters: [await storeFilter(storeId), reference && textFilter("reference", common.reference(), query)],
-    empty: text.noOrders(),
+    empty: view === "PLACED" ? text.noneAwaitingPayment() : text.noOrders(),
+    about: view === "PLACED" && hasVersion10() ? text.payLaterElsewhere() : undefined,
     // A released node lists the oldest first, and no archived orders.
     ...(!hasVersion9() && { sort: -PLACED_COLUMN, about: text.listIsRecent() }),
   });
   return page(
     common.orders(),
     { actions: [may.sell() && actionLink(url("/orders/new", { store: storeId }), entryText.newOrder(), "primary")] },
-    tabs(views.map((status) => [withFilters({ status }), orderStatuses[status](), status === view])),
+    tabs(views.map((status) => [withFilters({ status }), titleOf(status), status === view])),
 
     list,
   );

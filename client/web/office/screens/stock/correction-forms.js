@@ -87,6 +87,7 @@ export async function openWriteOff(opened) {
   const time = await clusterTime(opened);
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE]);
+  const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   openBalanceDialog(opened, {
     title: text.writeOff(),
     content: [
@@ -94,10 +95,11 @@ export async function openWriteOff(opened) {
       opened.blocked > 0 && banner("warn", text.writeOffTheBlock()),
       field(common.quantity(), qty.element),
       reason.elements,
+      field(goods.referenceOptional(), reference),
     ],
     effect: (row, isCounted) => ({ onHand: row.onHand - (isCounted ? qty.read() : readUnblocked(qty, row)) }),
-    command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()) }),
-    entry: () => ({ kind: "loss", qty: qty.read() }),
+    command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()), reference: optional(reference) }),
+    entry: () => ({ kind: "loss", qty: qty.read(), reference: optional(reference) }),
     guarded: ["counted", "adjusted", "blocked"],
     isCorrection: true,
     isDatable: true,

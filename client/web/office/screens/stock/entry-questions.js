@@ -36,12 +36,27 @@ async function questionsAbout(line, now) {
   return question ? [`${nameOf(itemId)}: ${question}`] : [];
 }
 
-/** `check` throws until the viewer has confirmed every question. An answer does not carry over to another question. */
-export function entryQuestions() {
+/** `ask` throws until the viewer has confirmed every question. An answer does not carry over to another question. */
+export function confirmedQuestions() {
   const element = h("div", { class: "o-stack", hidden: true });
   const confirmation = checkbox("entry-checked");
   let shown = new Set();
 
+  /** @param {string[]} questions */
+  function ask(questions) {
+    element.hidden = questions.length === 0;
+    if (questions.every((question) => confirmation.checked && shown.has(question))) return true;
+    shown = new Set(questions);
+    confirmation.checked = false;
+    const sentences = questions.map((question) => h("p", {}, userText(question)));
+    element.replaceChildren(banner("warn", sentences), choice(confirmation, text.entryChecked()));
+    throw new InputError(text.entryUnchecked(), confirmation);
+  }
+  return { element, ask };
+}
+
+export function entryQuestions() {
+  const { element, ask } = confirmedQuestions();
   /** @param {Line[]} lines */
   async function check(lines) {
     if (lines.length === 0) return true;
@@ -52,13 +67,7 @@ export function entryQuestions() {
       const batch = lines.slice(start, start + CONCURRENT_READS);
       questions.push(...(await Promise.all(batch.map((line) => questionsAbout(line, now)))).flat());
     }
-    element.hidden = questions.length === 0;
-    if (questions.every((question) => confirmation.checked && shown.has(question))) return true;
-    shown = new Set(questions);
-    confirmation.checked = false;
-    const sentences = questions.map((question) => h("p", {}, userText(question)));
-    element.replaceChildren(banner("warn", sentences), choice(confirmation, text.entryChecked()));
-    throw new InputError(text.entryUnchecked(), confirmation);
+    return ask(questions);
   }
   return { element, check };
 }

@@ -17,14 +17,21 @@ export function noteDateField(hint = "") {
   const timeField = Object.assign(field(text.time(), inputs.time, text.timeHint()), { hidden: true });
   function update() {
     timeField.hidden = !inputs.isEarlier();
-    inputs.time.disabled = timeField.hidden;
+    inputs.time.disabled = timeField.hidden || element.hidden;
     inputs.date.setCustomValidity(inputs.read().error ?? "");
   }
   // A date that is partly cleared or typed may fire no `input`.
   const element = h("div", { class: "o-pair", oninput: update, onkeyup: update }, field(text.date(), inputs.date, hint), timeField);
   // Enter must not book a form whose lines are still to be checked.
   element.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
+  /** @param {boolean} isShown A hidden field counts as empty. */
+  function show(isShown) {
+    element.hidden = !isShown;
+    inputs.date.disabled = !isShown;
+    update();
+  }
   function read() {
+    if (element.hidden) return undefined;
     const { occurredAt, error } = inputs.read();
     if (error) throw new InputError(error, inputs.date);
     return occurredAt;
@@ -42,5 +49,5 @@ export function noteDateField(hint = "") {
     inputs.time.value = time.value;
     update();
   }
-  return { element, inputs, read, confirm, copyFrom };
+  return { element, inputs, show, read, confirm, copyFrom };
 }

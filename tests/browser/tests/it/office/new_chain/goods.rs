@@ -123,6 +123,11 @@ async fn amend_ship_and_cancel_a_transfer(chain: &Chain) {
     desk.save("2 líneas están en camino").await;
     assert_eq!(row(chain, "VLC", 506).await["incoming"], 8);
     desk.act("cancel-all").await;
+    desk.sees("dialog", "Usar la fecha del envío").await;
+    desk.browser.run(&choose_days_ago(2)).await;
+    desk.click(SUBMIT, "").await;
+    desk.sees("[role=alert]", "anterior al envío").await;
+    desk.click("[name=as-shipped]", "").await;
     desk.save("Se cancelaron 2 líneas").await;
     assert_eq!(row(chain, "BCN", 506).await["available"], OPENING_UNITS);
 }
