@@ -136,6 +136,7 @@ export const transferColumns = () => [
   plain(
     text.status(),
     { when: { status: ["RECEIVED"], shortfall: [0] }, text: goods.received() },
+    { when: { status: ["RECEIVED"], received: [0] }, text: goods.shortfall() },
     ...labelled("status", { REQUESTED: goods.requested, CANCELLED: goods.cancelled, RECEIVED: goods.closedShort }),
     { when: { isOverdue: true }, text: goods.overdue() },
     { text: goods.onTheWay() },

@@ -4,7 +4,11 @@
 import { messages } from "../../shared/locale.js";
 
 export const text = messages({
-  weighed: { en: "{item}: weighed {amount}", es: "{item}: se pesó {amount}", pt: "{item}: pesou {amount}" },
+  weighed: {
+    en: "{item}: weighed {amount} (ordered {ordered})",
+    es: "{item}: se pesó {amount} (se pidió {ordered})",
+    pt: "{item}: pesou {amount} (pedido: {ordered})",
+  },
   inPlaceOf: { en: "{goods} in place of {replaced}", es: "{goods} en lugar de {replaced}", pt: "{goods} no lugar de {replaced}" },
   added: { en: "added {goods}", es: "se agregó {goods}", pt: "acréscimo de {goods}" },
   removed: { en: "removed {goods}", es: "se quitó {goods}", pt: "retirada de {goods}" },

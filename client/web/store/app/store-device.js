@@ -16,8 +16,8 @@ const PERSON = "M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM4 21a8 6 0 0 1 16 0";
 function askForName() {
   function form() {
     const name = textField({ name: "staff", label: text.yourName(), value: staffName() });
-    const write = () => (startShift(name.read()), null);
-    return { body: [name.element, h("p", { class: "s-hint" }, text.nameHint({ hours: SHIFT_HOURS }))], write };
+    const [write, done] = [() => (name.read(), null), () => startShift(name.read())];
+    return { body: [name.element, h("p", { class: "s-hint" }, text.nameHint({ hours: SHIFT_HOURS }))], write, done };
   }
   openSheet({ title: text.whoIsWorking(), subject: text.thisDevice(), submit: text.save(), form });
 }

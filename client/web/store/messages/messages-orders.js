@@ -140,6 +140,11 @@ export const text = messages({
     es: "Esto entrega {goods} por {replaced}.",
     pt: "Isto entrega {goods} por {replaced}.",
   },
+  weightDiffers: {
+    en: "The customer ordered {ordered} and would get {weight}.",
+    es: "El cliente pidió {ordered} y recibiría {weight}.",
+    pt: "O cliente pediu {ordered} e receberia {weight}.",
+  },
   samePayment: {
     en: "The customer's payment does not change.",
     es: "El pago del cliente no cambia.",

@@ -18,13 +18,12 @@ const sentence = ({ summary, isNotice }) => (isNotice ? text.noticeOf({ summary 
 /** @param {Entry} entry */
 function confirmDiscard(entry) {
   const warning = entry.attempts > 0 ? text.maybeSaved() : text.neverSent();
-  const write = () => (discard([entry.id]), null);
   openSheet({
     title: text.discardTitle(),
     subject: sentence(entry),
     submit: text.discard(),
     isDestructive: true,
-    form: () => ({ body: [h("p", {}, warning)], write }),
+    form: () => ({ body: [h("p", {}, warning)], write: () => null, done: () => discard([entry.id]) }),
   });
 }
 

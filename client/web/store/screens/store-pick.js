@@ -6,6 +6,7 @@ import { dateTime } from "../../shared/locale.js";
 import { NOTHING, totalOf, withCount } from "../../shared/quantity.js";
 import { reportedText } from "../../shared/reporters.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
+import { awaitsGoods, isTooHeavy, ordered } from "../../shared/weights.js";
 import { amount, times, totalAmount, unitOf } from "../data/store-amounts.js";
 import { openLines, unitsInStore } from "../data/store-api.js";
 import { isKit, nameOf, units } from "../data/store-catalog.js";
@@ -47,7 +48,7 @@ import {
   withCurrentLine,
 } from "../tasks/store-picking.js";
 import { quantityPad, withScan, withText } from "../tasks/store-quantity.js";
-import { isTooHeavy, ordered, pickTotal, substitute, weigh } from "../tasks/store-substitutes.js";
+import { pickTotal, substitute, weigh } from "../tasks/store-substitutes.js";
 import { pickChips } from "./store-sending.js";
 
 /**
@@ -197,7 +198,7 @@ function pick(caller, order, line, quantity) {
   const stopped = total > picked(order, line) && stopText(itemId);
   if (stopped) return rejectScan(stopped);
   if (!unitOf(itemId) && total > line.reserved) return rejectScan(text.tooMany({ goods: units(total, itemId), qty: wanted }));
-  if (line.backordered && total > unitsInStore(line)) return rejectScan(text.noMoreInRecords({ name }));
+  if (awaitsGoods(order, line) && total > unitsInStore(line)) return rejectScan(text.noMoreInRecords({ name }));
   if (isTooHeavy(order, line, total)) return weigh(caller, order, line, total);
   selected = { orderId: order.orderId, itemId, quantity };
   pickTotal(caller, order, line, total);
@@ -222,6 +223,9 @@ function keypad(caller, order, line) {
   );
 }
 
+/** @type {(order: Order, line: Line) => boolean} */
+const mayWeigh = (order, line) => unitsInStore(line) > 0 || !awaitsGoods(order, line);
+
 /** @type {(caller: Caller, order: Order, line: Line, mayChange: boolean) => HTMLElement} */
 function checkedLine(caller, order, line, mayChange) {
   const [have, name] = [picked(order, line), nameOf(line.itemId)];
@@ -241,7 +245,7 @@ function checkedLine(caller, order, line, mayChange) {
       pickTotal(caller, order, line, isWeighed ? 0 : have - 1),
     ),
     isWeighed
-      ? control(text.weigh(), "weigh", text.weigh(), mayAdd && unitsInStore(line) > 0, () => weigh(caller, order, line, have))
+      ? control(text.weigh(), "weigh", text.weigh(), mayAdd && mayWeigh(order, line), () => weigh(caller, order, line, have))
       : control("+", "pick-one", text.pickOne(), mayAdd && have < unitsInStore(line), () => pickTotal(caller, order, line, have + 1)),
   ];
   const progress = h(
@@ -305,7 +309,7 @@ export const orderScreen = {
     if (isTooMuch && have === line.reserved) return rejectScan(text.allPicked({ qty: amount(have, itemId), name }));
     if (isTooMuch && !unitOf(itemId))
       return rejectScan(text.packTooLarge({ goods: units(qty, itemId), qty: amount(line.reserved - have, itemId) }));
-    if (qty === 0) return unitsInStore(line) > 0 ? weigh(caller, order, line, have) : rejectScan(text.noMoreInRecords({ name }));
+    if (qty === 0) return mayWeigh(order, line) ? weigh(caller, order, line, have) : rejectScan(text.noMoreInRecords({ name }));
     pick(caller, order, line, withScan(before ?? withCount(NOTHING, have), { itemId, qty }));
     requestAnimationFrame(() =>
       document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" }),

@@ -25,7 +25,7 @@ import { undoAction } from "./store-undo.js";
  * @typedef {object} Form
  * @property {import("../store-dom.js").Child[]} body
  * @property {() => import("../data/store-write.js").Write | null} write Builds the request,
- *   or throws `InvalidInput`. Null if there is none.
+ *   or throws `InvalidInput`. Null if there is none. It runs before the question, so it must change nothing: `done` does that.
  * @property {() => void} [onInput]
  * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
  * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
@@ -34,7 +34,7 @@ import { undoAction } from "./store-undo.js";
  *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
  * @property {(response: any) => string | Promise<string>} [saved] Adds to the message that confirms the write.
  * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
- * @property {() => void} [done] Runs once the write is saved or queued.
+ * @property {() => void} [done] Runs once the write is saved or queued, or a form without one is confirmed.
  * @property {() => void} [undone] Runs if the write is then refused, or the user presses Undo.
  */
 
@@ -300,24 +300,23 @@ class SheetDialog {
     const form = this.#form;
     if (this.#isBusy || !form) return;
     const read = this.#validate(() => form.write());
-    if (read?.value) await this.#confirmAndSend(form, read.value);
-    else if (read) this.element.close();
+    if (read) await this.#confirmAndSend(form, read.value);
     if (this.#nextScans.splice(0).length === 0) return;
     this.status.append(" ", text.scanAgain());
     beep("bad");
   }
 
-  /** @type {(form: Form, write: import("../data/store-write.js").Write) => Promise<void>} */
+  /** @type {(form: Form, write: import("../data/store-write.js").Write | null) => Promise<void>} */
   async #confirmAndSend(form, write) {
     this.#setBusy(true);
     try {
       const question = this.#isAsking ? null : await form.question?.();
       this.#ask(question ?? null);
-      if (!question) await this.#send(form, write);
+      if (!question) await (write ? this.#send(form, write) : this.#finish(form));
     } catch (error) {
       this.say(text.nothingSaved({ cause: failureText(error) }), "bad");
       // The browser's Back button closes the sheet even while it is saving.
-      if (!this.element.open) notify(text.notSaved({ summary: write.summary, cause: failureText(error) }), "bad");
+      if (write && !this.element.open) notify(text.notSaved({ summary: write.summary, cause: failureText(error) }), "bad");
     }
     this.#setBusy(false);
   }
@@ -345,13 +344,18 @@ class SheetDialog {
       await discard([ticket.id]);
       throw new Error(outcome.message);
     }
+    this.#finish(form);
+    confirmWrite(write, ticket, form);
+    for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
+  }
+
+  /** @param {Form} form */
+  #finish(form) {
     this.#form = null;
     // An impatient tap on the button must not reach what the sheet has covered.
     if (this.element.open) claimArea(this.submit);
     this.element.close();
     form.done?.();
-    confirmWrite(write, ticket, form);
-    for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
   }
 
   /**

@@ -5,6 +5,7 @@
 import { h } from "../../shared/elements.js";
 import { randomHex } from "../../shared/ids.js";
 import { REASONS, WEIGHED } from "../../shared/store-reasons.js";
+import { WEIGHING, awaitsGoods, isTooHeavy, isTooLight, openAfterWeighing, ordered } from "../../shared/weights.js";
 import { amount, unitOf } from "../data/store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
@@ -35,11 +36,6 @@ import { openSheet } from "./store-sheet.js";
  * @typedef {import("../data/store-api.js").Line} Line
  * @typedef {import("../data/store-api.js").Caller} Caller
  */
-
-/** A weight within this share of the ordered one completes its line. A lower one may be the first of several packs. */
-const WEIGHT_TOLERANCE = 0.1;
-/** The start of the id of an edit that states a weight. */
-const WEIGHING = "store-weight-";
 
 /**
  * The write that puts `qty` of an item in place of `replacesQty` open units of `line`.
@@ -137,7 +133,8 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
       shortage.textContent = shortage.hidden ? "" : text.notSetAside({ goods: units(Math.max(0, available), itemId) });
       shelf.update(hasRole(caller, "floor"));
     }
-    const larger = () => isSameUnit && qty.read() > 2 * missing + 2 && text.givesFor({ goods: units(qty.read(), itemId), replaced });
+    // Another unit cannot be compared with the ordered one, but grams that were typed as kilograms exceed the stock.
+    const isLarge = () => (isSameUnit ? qty.read() > 2 * missing + 2 : !shortage.hidden);
     return {
       body: [
         qty.element,
@@ -146,7 +143,7 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
         h("p", { class: "s-hint" }, text.samePayment()),
       ],
       onInput,
-      question: () => larger() || null,
+      question: () => (isLarge() ? text.givesFor({ goods: units(qty.read(), itemId), replaced }) : null),
       write,
       isCurrent: () =>
         hasOpenUnits(
@@ -165,35 +162,13 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
 }
 
 /**
- * The open units of a line before it was weighed.
- * @type {(order: Order, line: Line) => number}
- */
-export function ordered({ edits = [] }, line) {
-  /** @param {import("../data/store-write.js").Units[]} parts */
-  const onLine = (parts) => parts.find(({ storeId, itemId }) => storeId === line.storeId && itemId === line.itemId)?.qty ?? 0;
-  const changes = edits.map(({ editId, added, removed }) => ({
-    isWeighing: editId.startsWith(WEIGHING),
-    qty: onLine(added) - onLine(removed),
-  }));
-  // Any other edit of the line has stated it anew.
-  const weighed = changes.reduce((sum, { isWeighing, qty }) => (isWeighing || qty === 0 ? sum + qty : 0), 0);
-  return weighed < line.reserved && line.confirmed === 0 ? line.reserved - weighed : line.reserved;
-}
-
-/** @type {(order: Order, line: Line, weight: number) => boolean} */
-export const isTooHeavy = (order, line, weight) => weight > ordered(order, line) * (1 + WEIGHT_TOLERANCE);
-
-/** @type {(order: Order, line: Line, weight: number) => boolean} */
-const isTooLight = (order, line, weight) => weight < ordered(order, line) * (1 - WEIGHT_TOLERANCE);
-
-/**
  * Records the total that is picked of any line. A weight that completes the line becomes its quantity.
  * @type {(caller: Caller, order: Order, line: Line, qty: number, isAll?: boolean) => void}
  */
 export function pickTotal(caller, order, line, qty, isAll = false) {
   const { itemId, reserved } = line;
-  const open = !isAll && isTooLight(order, line, qty) ? ordered(order, line) : qty;
-  if (!unitOf(itemId) || line.backordered || open === reserved) {
+  const open = openAfterWeighing(order, line, qty, isAll);
+  if (!unitOf(itemId) || open === reserved) {
     setPicked(order, line, qty);
   } else {
     // A line that shrank to its picks would make the order ready.
@@ -213,7 +188,7 @@ export function pickTotal(caller, order, line, qty, isAll = false) {
 export function weigh(caller, order, line, total) {
   const [{ itemId }, wanted] = [line, ordered(order, line)];
   function form() {
-    const max = line.backordered ? unitsInStore(line) : undefined;
+    const max = awaitsGoods(order, line) ? unitsInStore(line) : undefined;
     const weight = quantityField(itemId, {
       name: "qty",
       label: text.weight(),
@@ -223,19 +198,18 @@ export function weigh(caller, order, line, total) {
       max,
     });
     const isAll = checkboxField("all", text.isAll());
-    function write() {
+    function question() {
       const qty = weight.read();
-      withCurrentLine(order.orderId, itemId, (latest, own) => pickTotal(caller, latest, own, qty, isAll.input.checked));
-      return null;
+      const isFar = isTooHeavy(order, line, qty) || (isAll.input.checked && isTooLight(order, line, qty));
+      return isFar ? text.weightDiffers({ weight: amount(qty, itemId), ordered: amount(wanted, itemId) }) : null;
     }
     return {
       body: [weight.element, isAll.element, h("p", { class: "s-hint" }, text.samePayment())],
       onInput: () => (isAll.element.hidden = max !== undefined || !isTooLight(order, line, weight.peek() ?? wanted)),
-      question: () =>
-        isTooHeavy(order, line, weight.read())
-          ? text.givesFor({ goods: units(weight.read(), itemId), replaced: amount(wanted, itemId) })
-          : null,
-      write,
+      question,
+      write: () => (weight.read(), null),
+      done: () =>
+        withCurrentLine(order.orderId, itemId, (latest, own) => pickTotal(caller, latest, own, weight.read(), isAll.input.checked)),
     };
   }
   openSheet({ title: text.weigh(), subject: nameOf(itemId), submit: text.save(), form });

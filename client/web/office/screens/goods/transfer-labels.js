@@ -24,7 +24,8 @@ export function statusOf(lines) {
   const open = lines.filter(isOnItsWay);
   if (open.some(({ expectedAt }) => expectedAt && Date.parse(expectedAt) < Date.now())) return [goods.overdue(), "bad"];
   if (open.length > 0) return lines.some(({ received }) => received > 0) ? [text.partlyReceived(), "warn"] : [goods.onTheWay()];
-  return lines.some(({ shortfall }) => shortfall > 0) ? [goods.closedShort(), "warn"] : [goods.received(), "good"];
+  if (!lines.some(({ shortfall }) => shortfall > 0)) return [goods.received(), "good"];
+  return [lines.some(({ received }) => received > 0) ? goods.closedShort() : goods.shortfall(), "warn"];
 }
 
 /** @param {import("./transfer-document.js").Header} header */

@@ -2,6 +2,7 @@
 // The edits and moves of an order, as entries of its history. Their times and authors come from the movements of its rows.
 
 import { REASONS, WEIGHED, reasonText } from "../../../shared/store-reasons.js";
+import { addedByWeighing } from "../../../shared/weights.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { storeName } from "../../data/stores.js";
@@ -27,15 +28,22 @@ const movementsOf = async ({ storeId, itemId }, range) =>
 /** @param {Units[]} lines */
 const goodsOf = (lines) => lines.map(({ itemId, qty }) => `${amount(qty, itemId)} × ${nameOf(itemId)}`).join(", ");
 
-/** @type {(edit: Edit, movement: Movement, reason?: string | null) => string} `movement` is the edit's last on its first row. */
-function editLabel({ added, removed, weighed = [] }, movement, reason) {
+/**
+ * `movement` is the edit's last on its first row.
+ * @type {(edit: Edit, earlier: Edit[], movement: Movement, reason?: string | null) => string}
+ */
+function editLabel(edit, earlier, movement, reason) {
+  const { added, removed, weighed = [] } = edit;
   const lines = [...added, ...removed];
   // Before model version 10 an edit lists no weights, and the store view called one a substitute for the same item.
   const isOlderWeight =
     lines.length === 1 && movement.kind === "COMMITTED" && [WEIGHED, REASONS.SUBSTITUTE].includes(movement.reason ?? "");
-  const weights = isOlderWeight ? [movement] : weighed;
+  const weights = isOlderWeight ? [{ ...lines[0], qty: movement.qty }] : weighed;
   const [gained, lost] = [added, removed].map((all) => all.filter((line) => !weights.some(({ itemId }) => itemId === line.itemId)));
-  const parts = weights.map(({ itemId, qty }) => changes.weighed({ item: nameOf(itemId), amount: amount(qty, itemId) }));
+  const parts = weights.map(({ storeId, itemId, qty }) => {
+    const ordered = qty - addedByWeighing([...earlier, { ...edit, weighed: weights }], { storeId, itemId });
+    return changes.weighed({ item: nameOf(itemId), amount: amount(qty, itemId), ordered: amount(ordered, itemId) });
+  });
   if (gained.length + lost.length === 0) return parts.join(" · ");
   if (goodsOf(gained) === goodsOf(lost))
     parts.push(...gained.map((line) => changes.moved({ goods: goodsOf([line]), store: storeName(line.storeId) })));
@@ -59,7 +67,7 @@ async function editsOf({ orderId, edits = [] }) {
     const event =
       movement.kind === "RELEASED" && seesChain() && (await find("/movements", { before: edit.seq + 1, limit: 1 }).catch(() => null));
     const reason = movement.kind === "RELEASED" ? event?.movements?.[0]?.reason : movement.reason;
-    return [{ label: editLabel(edit, movement, reason), movement, seq: edit.seq }];
+    return [{ label: editLabel(edit, edits.slice(0, edits.indexOf(edit)), movement, reason), movement, seq: edit.seq }];
   });
   return (await Promise.all(found)).flat();
 }

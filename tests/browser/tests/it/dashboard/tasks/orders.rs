@@ -69,6 +69,9 @@ async fn one_label_or_one_number_picks_a_weighed_line() {
     phone.shows("#store-live", "Sin conexión").await;
     phone.scan("WEB-2").await;
     phone.scan(&cheese.ean()).await;
+    phone.enter("[name=qty]", "480").await;
+    phone.submit().await;
+    phone.shows("dialog .said", "pidió 0,500 kg y recibiría 480,000 kg").await;
     phone.enter("[name=qty]", "0,48").await;
     phone.audit("weigh-es").await;
     phone.submit().await;
