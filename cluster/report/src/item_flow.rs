@@ -14,17 +14,16 @@ use crate::losses::{
     CLOCK_SLACK_MS, MISSING_AT_COUNT, changed_at, concerns_count, follows_creation, log_entry, loss_of,
     reaches_back_to,
 };
+use crate::opening::{OPENING_TIME, Opening};
 use crate::{Count, CountLog, Lookup};
-
-/// An import or an undo restates a row's opening stock with a count at this time, which precedes all other changes.
-const OPENING_TIME: UtcMillis = UtcMillis(0);
 
 /// The counts of one row, newest first. Their differences are final only once all of them are known.
 struct RowCounts {
     /// Each has the time of the late change that it cancels, if any, and its own.
     entries: Vec<(holdfast_api::Movement, Option<UtcMillis>, UtcMillis)>,
-    /// The counts that gave the row its first units.
-    openings: BTreeSet<u64>,
+    /// The times of the counts that gave the row its first units. They stay opening stock if a late change precedes them.
+    first_counts: BTreeSet<UtcMillis>,
+    opening: Opening,
     /// The movements that created the row, and their times.
     creations: Vec<(Seq, UtcMillis)>,
     /// How far back the entries depend on other counts.
@@ -36,6 +35,7 @@ struct RowCounts {
 impl RowCounts {
     fn add(&mut self, movement: &Movement, lookup: &impl Lookup) {
         self.unread = movement.prev_seq;
+        self.opening.add(movement);
         if movement.kind == MovementKind::Created {
             self.creations.push((movement.seq, occurred(movement)));
         }
@@ -44,7 +44,7 @@ impl RowCounts {
             self.horizon =
                 reaches_back_to(movement, changed_at).map_or(self.horizon, |at| at.min(self.horizon));
             self.entries.push((log_entry(movement, lookup), changed_at, occurred(movement)));
-            self.openings.extend(gives_first_units(movement, lookup).then_some(movement.seq.0));
+            self.first_counts.extend(gives_first_units(movement, lookup).then(|| occurred(movement)));
         }
     }
 
@@ -55,8 +55,9 @@ impl RowCounts {
     }
 
     fn column_of(&self, count: &Count) -> Column {
+        let is_first = self.first_counts.contains(&count.at) || self.opening.includes(count);
         match count.difference.cmp(&0) {
-            _ if count.at == OPENING_TIME || self.openings.contains(&count.seq) => Column::OpeningStock,
+            _ if count.at == OPENING_TIME || (is_first && !count.is_observation()) => Column::OpeningStock,
             _ if !count.is_observation() => Column::Corrected,
             Ordering::Less => Column::Lost,
             Ordering::Equal | Ordering::Greater => Column::Found,
@@ -88,10 +89,11 @@ impl ItemFlow {
         match self.rows.iter_mut().find(|row| row.unread == movement.seq) {
             Some(row) => row.add(movement, lookup),
             None if concerns_count(movement) => {
-                let (entries, openings, creations) = Default::default();
+                let (entries, first_counts, opening, creations) = Default::default();
                 let mut row = RowCounts {
                     entries,
-                    openings,
+                    first_counts,
+                    opening,
                     creations,
                     horizon: self.books.start(),
                     unread: movement.seq,
@@ -122,6 +124,9 @@ impl ItemFlow {
                     lookup.movement(row.unread).filter(|it| may_reach(it.at_utc, row.horizon))
             {
                 row.add(&earlier, lookup);
+            }
+            if row.entries.iter().any(|(entry, ..)| entry.book_entry) {
+                row.opening.complete(row.unread, self.books.start(), lookup);
             }
             let mut log = CountLog::default();
             for (entry, changed_at, at) in row.entries.iter().rev() {

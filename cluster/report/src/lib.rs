@@ -8,6 +8,7 @@ mod day;
 mod item_books;
 mod item_flow;
 mod losses;
+mod opening;
 mod promises;
 mod row_chain;
 mod shortages;

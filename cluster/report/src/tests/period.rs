@@ -407,6 +407,37 @@ fn restated_opening_stock_falls_on_the_day_when_its_row_was_created() {
 }
 
 #[test]
+fn a_book_entry_that_nothing_precedes_is_opening_stock() {
+    // A step is a book entry or a sale with its quantity and day, or the withdrawal of the first count. The row is created on day 0,
+    // and the steps are sent on day 5.
+    for (steps, expected) in [
+        ("count 1000 1, sale 5 2, withdraw, clear, count 100 1", [100, 100, 95]),
+        ("count 1000 1, withdraw, clear, count 100 2", [100, 100, 100]),
+        ("count 1000 1, count 100 1", [100, 100, 100]),
+        ("count 100 5, count 100 1, withdraw", [100, 100, 100]),
+        ("count 100 1, count 120 2", [100, 120, 120]),
+        ("sale 5 0, count 100 1", [0, 105, 100]),
+    ] {
+        let mut shop = Shop::new(MODEL_VERSION);
+        let first = shop.inventory.last_seq().next();
+        shop.hour = 5 * 24;
+        for step in steps.split(", ") {
+            let words = Vec::from_iter(step.split(' '));
+            let number = |position: usize| words[position].parse::<i64>().unwrap();
+            let count = |counted: i64, at: String| json!({"op": "count", "storeId": "S2", "itemId": "mug", "counted": counted, "bookEntry": true, "occurredAt": at});
+            shop.send(&match words[0] {
+                "count" => count(number(1), at(24 * number(2))),
+                "clear" => count(0, time::rfc3339(UtcMillis(0))),
+                "sale" => json!({"op": "sale", "storeId": "S2", "itemId": "mug", "qty": number(1), "occurredAt": at(24 * number(2))}),
+                _ => json!({"op": "reverse", "seq": first.0, "reason": "undo", "withdrawCount": true}),
+            });
+        }
+        let it = periods(&shop, "S2", 1, 4)[0].figures;
+        assert_eq!([it.opening_stock, it.corrected, it.closing], expected, "{steps}");
+    }
+}
+
+#[test]
 fn blocked_requested_and_surplus_goods_are_in_transit_for_as_long_as_they_were() {
     let mut shop = Shop::new(MODEL_VERSION);
     let (id, block) =

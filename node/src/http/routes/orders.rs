@@ -92,7 +92,7 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
     (query.created_before, query.ready_before) = (time("createdBefore")?, time("readyBefore")?);
     (query.selection, query.reference, query.owner) = (selection, reference.as_ref(), owner.as_ref());
     (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
-    query.payment_due = params.boolean("paymentDue")?;
+    query.payment_due = params.flag("paymentDue")?;
     let search = Search::parse(&params)?;
     await_consistency(&app, &params).await?;
     if let Some(search) = search {

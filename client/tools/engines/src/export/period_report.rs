@@ -90,15 +90,16 @@ pub fn lines(report: &PeriodReport) -> Vec<Line> {
     lines
 }
 
-/// The goods in transit as if they were a store. Its transfers are net, so that it adds up also for a part of the chain.
+/// The goods in transit as if they were a store. Its `transferred_in` is the shipments less the arrivals, so that it adds up also for
+/// a part of the chain.
 fn in_transit(stores: &PeriodValue) -> PeriodValue {
     let mut value = PeriodValue::new(stores.currency);
     value.revaluation = stores.in_transit_revaluation;
     let it = &mut value.figures;
     (it.opening, it.closing) = (stores.in_transit_opening, stores.in_transit_closing);
     (it.lost, it.lost_in_transit) = (stores.figures.lost_in_transit, stores.figures.lost_in_transit);
-    let net = it.closing.saturating_sub(it.opening).saturating_add(it.lost).saturating_sub(value.revaluation);
-    (it.transferred_in, it.transferred_out) = (net.max(0), net.saturating_neg().max(0));
+    it.transferred_in =
+        it.closing.saturating_sub(it.opening).saturating_add(it.lost).saturating_sub(value.revaluation);
     value
 }
 

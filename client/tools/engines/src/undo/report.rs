@@ -1,7 +1,9 @@
 //! Counts what an undo did to each row, and prints the result.
 
+use holdfast_files::money;
+use holdfast_sdk::api::ItemCost;
 use holdfast_sdk::model::{ItemId, RunId, StoreId};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::fields::FieldUndo;
@@ -270,13 +272,9 @@ fn print_fields(out: &Output, verb: &str, count: u64, fields: &[ListedField]) ->
         return Ok(());
     }
     out.line(&format!("\n{verb} {} of settings and of the catalog", quantity(count, "value", "values")))?;
-    let text = |value: &Value| match value {
-        Value::Null => "none".to_owned(),
-        Value::String(text) => text.clone(),
-        other => other.to_string(),
-    };
     let line = |ListedField { store_id, item_id, undo }: &ListedField| {
         let subject = [or_blank(store_id.as_ref()), item_id.to_string(), undo.field.to_owned()];
+        let text = |value| value_text(undo.field, value);
         [subject, [text(&undo.before), text(&undo.after), or_blank(undo.reason.as_ref())]].concat()
     };
     if !fields.is_empty() {
@@ -284,6 +282,25 @@ fn print_fields(out: &Output, verb: &str, count: u64, fields: &[ListedField]) ->
         out.line(&sparse_table(&header, &["reason"], fields.iter().map(line).collect()).to_string())?;
     }
     print_rest(out, count - fields.len() as u64)
+}
+
+fn value_text(field: &str, value: &Value) -> String {
+    match (field, value) {
+        (_, Value::Null) => "none".to_owned(),
+        (_, Value::String(text)) => text.clone(),
+        ("cost", _) => ItemCost::deserialize(value).map_or_else(
+            |_| value.to_string(),
+            |cost| money::format(cost.amount_minor.cast_signed(), cost.currency),
+        ),
+        ("costHistory", Value::Array(costs)) if costs.is_empty() => "none".to_owned(),
+        ("costHistory", Value::Array(costs)) => {
+            let dated = |it: &Value| {
+                format!("{} from {}", value_text("cost", &it["cost"]), value_text("from", &it["from"]))
+            };
+            Vec::from_iter(costs.iter().map(dated)).join(", ")
+        }
+        _ => value.to_string(),
+    }
 }
 
 fn print_rest(out: &Output, unlisted: u64) -> CliResult {

@@ -2,7 +2,7 @@
 // The dialog that merges an item into another, once it has shown the balance that each store would have.
 
 import { h } from "../../../shared/elements.js";
-import { nameOf } from "../../data/catalog.js";
+import { entryOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
@@ -24,7 +24,14 @@ async function readPreview(itemId, into) {
   if (into === itemId) throw new InputError(text.mergeWithItself());
   /** @type {import("../../../shared/api-types.d.ts").MergePreview} */
   const { stores } = await request(at`/catalog/${itemId}/merge-preview`, { into });
+  await loadItems([itemId, into]);
   return stores.map((store) => ({ ...store, itemId }));
+}
+
+/** @type {(itemId: string, into: string) => HTMLElement[]} */
+function costWarning(itemId, into) {
+  const [own, other] = [itemId, into].map(entryOf).map((entry) => entry?.cost && JSON.stringify([entry.cost, entry.costHistory]));
+  return own && other && own !== other ? [banner("warn", text.mergeChangesCosts())] : [];
 }
 
 /** @type {(stores: StorePreview[]) => string | null} */
@@ -66,7 +73,7 @@ function mergePreview(itemId) {
     const stores = await readPreview(itemId, into);
     if (wanted === into) {
       shown = into;
-      element.replaceChildren(...previewParts(stores));
+      element.replaceChildren(...previewParts(stores), ...costWarning(itemId, into));
     }
     return stores;
   }

@@ -93,6 +93,8 @@ fn range(from: Option<&str>, to: Option<&str>, today: Day) -> Result<(Day, Day),
     let from = from.map_or(Ok(Day(to.0 - DEFAULT_DAYS + 1).max(oldest)), |text| parse("from", text))?;
     if from.min(to) < oldest {
         Err(format!("a report reaches back {MAX_AGE_DAYS} days, to {oldest}"))
+    } else if from > today {
+        Err(format!("from is {from}, which is in the future; today is {today}"))
     } else if from > to {
         Err(format!("from is {from}, which is after the last day, {to}"))
     } else {

@@ -314,7 +314,8 @@ async fn cancel_a_changed_delivery(desk: &Desk, admin: &Http) {
 
 async fn preview_a_merge(desk: &Desk, admin: &Http) {
     for (item, qty) in [("CUP-OLD", 4), ("CUP", 7)] {
-        put(admin, &format!("/catalog/{item}"), json!({"name": item})).await.expect(200);
+        let entry = json!({"name": item, "cost": {"amountMinor": qty, "currency": "EUR"}});
+        put(admin, &format!("/catalog/{item}"), entry).await.expect(200);
         create(admin, "S1", item, qty).await;
     }
     desk.open("/items/CUP-OLD").await;
@@ -325,6 +326,7 @@ async fn preview_a_merge(desk: &Desk, admin: &Http) {
     desk.click(SUBMIT, "").await;
     desk.sees("[role=alert]", "Nothing is merged yet").await;
     desk.sees("[data-list=merge-preview] tbody", &["S1", "4", "7", "11", "7"].concat()).await;
+    desk.sees("[data-list=merge-preview]", "also in past months").await;
     desk.inspect("merge-preview").await;
     desk.save("were merged").await;
     assert_eq!(row(admin, "S1", "CUP").await["onHand"], 11);

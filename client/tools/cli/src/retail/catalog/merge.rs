@@ -41,12 +41,14 @@ impl MergeArgs {
         out.print(&json!({"dryRun": true, "stores": preview.stores}), |_| {
             tables::merge_preview(&preview.stores)
         })?;
+        self.warn_if_costs_differ(client, out).await;
         out.line("dry run: nothing was changed")?;
         self.stores_to_count(&preview).map_or(Ok(()), |advice| Err(Failure::Check(advice)))
     }
 
     /// Returns the target's entry.
     pub async fn run(self, client: &Client, out: &Output) -> Result<CatalogItem, Error> {
+        self.warn_if_costs_differ(client, out).await;
         let mut body = ItemMerge::new(self.into.clone());
         body.balances = self.balances.map(|balances| match balances {
             Balances::Add => MergeBalances::Add,
@@ -65,6 +67,21 @@ impl MergeArgs {
             }
         }
         merged
+    }
+
+    /// Either item may lack an entry, and the merge itself reports any other error.
+    async fn warn_if_costs_differ(&self, client: &Client, out: &Output) {
+        let Self { item, into, .. } = self;
+        if let Ok(old) = client.catalog_item(item).await
+            && let Ok(new) = client.catalog_item(into).await
+            && old.cost.is_some()
+            && new.cost.is_some()
+            && json!([old.cost, old.cost_history]) != json!([new.cost, new.cost_history])
+        {
+            out.note(&format!(
+                "warning: the items' costs differ. The merge values {item} at the costs of {into}, also in past months, and cannot be undone"
+            ));
+        }
     }
 
     /// Names the stores that rule out the requested `--balances keep`.

@@ -10,7 +10,7 @@ use holdfast_engines::output::tables::{numbers, or_blank, sparse_table};
 use holdfast_engines::output::{Output, quantity};
 use holdfast_files::money;
 use holdfast_sdk::Client;
-use holdfast_sdk::api::PeriodReport;
+use holdfast_sdk::api::{PeriodReport, PeriodValue};
 use holdfast_sdk::model::StoreId;
 use serde::Serialize;
 
@@ -57,9 +57,30 @@ impl PeriodArgs {
                 "warning: the values leave out {rows} without a cost; see holdfast catalog put --cost"
             ));
         }
+        warn_if_negative(out, &report);
         super::stock::warn_if_trimmed(out, report.ledger_starts_at.as_deref());
         Ok(())
     }
+}
+
+fn warn_if_negative(out: &Output, report: &PeriodReport) {
+    let warn = |balance: fn(&PeriodValue) -> i64, subject: &str, cause: &str| {
+        let stores = report.stores.iter().filter(|store| store.values.iter().any(|it| balance(it) < 0));
+        let stores = Vec::from_iter(stores.map(|store| store.store_id.as_str())).join(", ");
+        if !stores.is_empty() {
+            out.note(&format!("warning: {subject} {stores} is negative; {cause}"));
+        }
+    };
+    warn(
+        |it| it.figures.closing,
+        "the closing value of",
+        "sales may be dated before the opening stock or a delivery",
+    );
+    warn(
+        |it| it.in_transit_closing,
+        "the value in transit to",
+        "a transfer's receipt may be dated before its shipment",
+    );
 }
 
 /// The columns are in the order of the sum, and a rare one appears only if a line has such a movement.

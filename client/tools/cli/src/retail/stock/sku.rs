@@ -2,10 +2,11 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use futures_util::TryStreamExt;
+use holdfast_engines::clock;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
 use holdfast_sdk::api::{
-    Adjustment, Count, ErrorCode, NewReceipt, NewSale, NewSku, OffSale, Row, RowDetails, RowPolicy,
+    Adjustment, Count, ErrorCode, NewReceipt, NewSale, NewSku, OffSale, Row, RowDetails, RowPolicy, time,
 };
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, Error, RowQuery};
@@ -231,6 +232,12 @@ pub fn quantity(text: &str) -> Result<Quantity, String> {
 
 impl Sku {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        if let Self::Count { about, .. } | Self::Sale { about, .. } | Self::Receive { about, .. } = &self
+            && let Some(at) = about.occurred_at.as_deref().and_then(time::parse)
+            && let Err(problem) = clock::check_past("--occurred-at", at)
+        {
+            out.note(&format!("warning: {problem}; the cluster books such an event as of now"));
+        }
         let row = match self {
             Self::List { store, item, prefix, contains, low_stock, oversold } => {
                 let mut query = RowQuery::default();

@@ -105,6 +105,8 @@ async fn a_payment_is_listed_as_due_until_it_is_made_and_a_note_is_found_in_any_
         }
     }
 
+    admin.get("/orders?paymentDue=false").await.expect(400);
+
     for reference in ["ALB-080", "ALB-800"] {
         admin
             .post("/inventory/S1/items/A/receive", json!({"qty": 1, "reference": reference}))

@@ -23,7 +23,8 @@ async fn an_undo_takes_back_a_files_dated_costs_although_a_later_one_was_set() {
     assert_eq!(shop.json("import catalog.csv", 0).await["catalog"]["unchanged"], 2);
 
     let later = shop.json(&format!("{put} 8.10"), 0).await["costHistory"][2].take();
-    shop.run(&format!("undo {}", run.as_str().unwrap()), 0).await;
+    let (shown, _) = shop.run(&format!("undo {}", run.as_str().unwrap()), 0).await;
+    assert!(shown.contains("70.00 EUR from 2020-02-01") && !shown.contains("amountMinor"), "{shown}");
     history.as_array_mut().unwrap().push(later);
     assert_eq!(shop.json("catalog get OIL", 0).await["costHistory"], history);
     shop.run("catalog get NEW", 1).await;

@@ -104,4 +104,35 @@ async fn late_reports_and_reversals_correct_the_counts_and_losses() {
     shell.shows("report --time-zone Etc/GMT+12", 0, &["in Etc/GMT+12", "damaged 2"]).await;
     shell.shows("report --time-zone Mars/Olympus", 1, &["unknown time zone \"Mars/Olympus\""]).await;
     shell.shows("report --to yesterday", 1, &["must be a date"]).await;
+    shell.shows("report period --from 2999-02-01 --to 2999-02-28", 1, &["is in the future"]).await;
+    warns_of_mistaken_dates_and_of_a_merge_of_costs(&shell).await;
+}
+
+async fn warns_of_mistaken_dates_and_of_a_merge_of_costs(shell: &Shell) {
+    let (id, early) = ("T-01981c50-0000-7000-8000-000000000001", minutes_ago(3 * 24 * 60));
+    for line in [
+        "catalog put OIL --cost 1 --currency EUR",
+        "catalog put OLIVE --cost 2 --currency EUR",
+        "sku create S1/OIL 9",
+        "sku create S2/OIL 0",
+        &format!("sku sale S1/OIL 1 --occurred-at {early}"),
+        &format!("transfer ship S1/OIL S2 2 --id {id}"),
+        &format!("transfer receive {id} --occurred-at {early}"),
+    ] {
+        shell.json(line).await;
+    }
+    let warnings = [
+        "closing value of S1 is negative",
+        "in transit to S2 is negative",
+        "(in transit) EUR 0.00 0.00 -2.00",
+    ];
+    shell.shows(&format!("report period --to {}", &minutes_ago(24 * 60)[..10]), 0, &warnings).await;
+    shell
+        .shows(
+            "sku sale S1/OIL 1 --occurred-at 2999-01-01T00:00:00Z",
+            0,
+            &["warning: --occurred-at is in the future"],
+        )
+        .await;
+    shell.shows("catalog merge OIL --into OLIVE --dry-run", 0, &["costs differ"]).await;
 }
