@@ -364,7 +364,7 @@ export interface components {
       components: CatalogComponent[];
       /** The current cost. A limited role and a store's copy do not get it. */
       cost?: ItemCost | null;
-      /** Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden. */
+      /** Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden. */
       costHistory?: DatedCost[];
       /** The item. */
       itemId: ItemId;
@@ -2343,9 +2343,7 @@ export interface components {
     };
     /** The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry. */
     RecordedValues: {
-      /** The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone. */
-      costSince?: string | null;
-      /** The catalog entry. */
+      /** The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone. */
       entry?: CatalogItem | null;
       /** The row's settings. */
       row?: RowSettings | null;

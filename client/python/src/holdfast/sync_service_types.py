@@ -1544,7 +1544,7 @@ class CatalogItem(TypedDict):
     cost: NotRequired[ItemCost | None]
     """The current cost. A limited role and a store's copy do not get it."""
     costHistory: NotRequired[list[DatedCost]]
-    """Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden."""
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
     itemId: ItemId
     """The item."""
     launch: NotRequired[Launch | None]

@@ -5335,7 +5335,7 @@ class CatalogItem(TypedDict):
     cost: NotRequired[ItemCost | None]
     """The current cost. A limited role and a store's copy do not get it."""
     costHistory: NotRequired[list[DatedCost]]
-    """Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden."""
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
     itemId: ItemId
     """The item."""
     launch: NotRequired[Launch | None]
@@ -5758,13 +5758,8 @@ class PlaceOrder(TypedDict):
 class RecordedValues(TypedDict):
     """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
 
-    costSince: NotRequired[str | None]
-    """
-    The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change, `costHistory` has only the
-    latest of the costs that the change has left alone.
-    """
     entry: NotRequired[CatalogItem | None]
-    """The catalog entry."""
+    """The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone."""
     row: NotRequired[RowSettings | None]
     """The row's settings."""
 

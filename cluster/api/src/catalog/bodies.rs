@@ -152,7 +152,7 @@ open_responses! {
         /// The current cost. A limited role and a store's copy do not get it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cost: Option<ItemCost>,
-        /// Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever `cost` is hidden.
+        /// Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         cost_history: Vec<DatedCost>,
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
@@ -323,7 +323,8 @@ impl From<&model::CatalogItem> for CatalogItem {
         let codes = entry.codes.iter().cloned().map(|(code, qty)| CatalogCode { code, qty });
         let components =
             entry.components.iter().cloned().map(|(item_id, qty)| CatalogComponent { item_id, qty });
-        let costs = if entry.tagged.has_cost_history() { entry.tagged.costs() } else { Vec::new() };
+        let is_dated = entry.tagged.has_cost_history() || entry.tagged.cost_since.0 > 0;
+        let costs = if is_dated { entry.tagged.costs() } else { Vec::new() };
         let costs = costs
             .into_iter()
             .map(|(from, cost)| DatedCost { from: time::rfc3339(from), cost: cost.map(Into::into) });

@@ -36,13 +36,9 @@ open_responses! {
         /// The row's settings.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         row: Option<RowSettings>,
-        /// The catalog entry.
+        /// The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         entry: Option<Box<CatalogItem>>,
-        /// The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change, `costHistory` has only the
-        /// latest of the costs that the change has left alone.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cost_since: Option<String>,
     }
 
     /// One command's change of a row's settings or of a catalog entry.
@@ -82,12 +78,9 @@ impl From<&model::Recorded> for RecordedValues {
             low_stock_at: row.low_stock_at,
             retired: row.retired,
         };
-        let entry = recorded.entry();
-        let since = entry.as_ref().map(|entry| entry.tagged.cost_since).filter(|since| since.0 > 0);
         Self {
-            cost_since: since.map(crate::wire::time::rfc3339),
             row: recorded.row.as_ref().map(settings),
-            entry: entry.map(|entry| Box::new(CatalogItem::from(&entry))),
+            entry: recorded.entry().map(|entry| Box::new(CatalogItem::from(&entry))),
         }
     }
 }

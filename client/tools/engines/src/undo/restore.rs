@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use holdfast_sdk::api::{self, BatchCommand, NewStopSale, Problem, RecordedValues, RunChange};
+use holdfast_sdk::api::{BatchCommand, NewStopSale, Problem, RecordedValues, RunChange};
 use holdfast_sdk::model::{CatalogItem, Command, ItemId, Reply, RunId, Unit, VERSION_10};
 use holdfast_sdk::{Client, Error};
 
@@ -110,11 +110,7 @@ impl Restoration {
             return;
         }
         let entry = |values: RecordedValues| {
-            let mut entry =
-                values.entry.map_or_else(|| CatalogItem::new(item_id.clone()), |it| entry_of(*it));
-            entry.tagged.cost_since =
-                values.cost_since.as_deref().and_then(api::time::parse).unwrap_or_default();
-            entry
+            values.entry.map_or_else(|| CatalogItem::new(item_id.clone()), |it| entry_of(*it))
         };
         let is_created = before.entry.is_none();
         let (mut before, after) = (entry(before), entry(after));

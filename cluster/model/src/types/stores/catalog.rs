@@ -160,12 +160,7 @@ impl CatalogItem {
     /// that is deleted and put again with other content does not get its old version back.
     #[must_use]
     pub fn version(&self) -> u64 {
-        // Clients compute this from an entry that they have read, which does not state the time of an only cost.
-        if self.tagged.has_cost_history() {
-            self.hash_with(self.tagged.clone())
-        } else {
-            self.released_version()
-        }
+        self.hash_with(self.tagged.clone())
     }
 
     /// The version as the import and the undo of release 0.5 compute it, which know no cost history.

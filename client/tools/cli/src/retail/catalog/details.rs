@@ -114,12 +114,15 @@ pub fn cost_text(cost: &ItemCost) -> String {
     money::format(cost.amount_minor.cast_signed(), cost.currency)
 }
 
-/// Prints an entry's costs in table format, if it has had several.
+/// Prints an entry's costs in table format, if any has a date.
 pub fn print_cost_history(out: &Output, entry: &CatalogItem) -> CliResult {
     let mut history = table(&["cost", "from"]);
-    for (position, dated) in entry.cost_history.iter().enumerate() {
+    for dated in &entry.cost_history {
         let cost = dated.cost.as_ref().map_or_else(|| "none".to_owned(), cost_text);
-        history.add_row([cost.as_str(), if position == 0 { "the start" } else { &dated.from }]);
+        history.add_row([
+            cost.as_str(),
+            if dated.from.starts_with("1970-01-01T00:00:00") { "the start" } else { &dated.from },
+        ]);
     }
     if entry.cost_history.is_empty() { Ok(()) } else { out.line(&format!("\n{history}")) }
 }

@@ -120,9 +120,6 @@ pub fn plan(
         let cost_from = cost.and(file.cost_from);
         if let Some(from) = cost_from {
             after.tagged.set_cost_from(from, cost);
-            if !after.tagged.has_cost_history() {
-                after.tagged.cost_since = UtcMillis::default();
-            }
         }
         if let Some(details) = &stated.details {
             merge_details(&mut after, details, &mut faults);
@@ -146,8 +143,7 @@ pub fn plan(
         for fault in faults {
             report.problem(line, &stated.item, fault);
         }
-        // An entry does not state the time of its only cost, so only the cluster can tell whether that moves.
-        if before.as_ref() == Some(&after) && !is_correction && cost_from.is_none() {
+        if before.as_ref() == Some(&after) && !is_correction {
             report.record_unchanged();
         } else if before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item) {
             changes.push(Change { line, before, after, cost_from });

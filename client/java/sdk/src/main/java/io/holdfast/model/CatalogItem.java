@@ -30,7 +30,7 @@ public final class CatalogItem extends JsonModel {
   /** The current cost. A limited role and a store's copy do not get it. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
-  /** Up to 400 costs, oldest first, ending with the current one. Absent if the cost has never changed, and wherever
+  /** Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever
    * <code>cost</code> is hidden. */
   public List<DatedCost> costHistory() { return readList("costHistory", DatedCost::new); }
 

@@ -14,11 +14,8 @@ public final class RecordedValues extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static RecordedValues fromPlain(Map<String, Object> fields) { return new RecordedValues(Json.tree(fields)); }
 
-  /** The time from which the entry's cost applies, in UTC, if it has a date. Before and after a change,
-   * <code>costHistory</code> has only the latest of the costs that the change has left alone. May be null. */
-  public String costSince() { return read("costSince", JsonNode::asText); }
-
-  /** The catalog entry. May be null. */
+  /** The catalog entry. Before and after a change, <code>costHistory</code> has only the latest of the costs that the change
+   * has left alone. May be null. */
   public CatalogItem entry() { return read("entry", CatalogItem::new); }
 
   /** The row's settings. May be null. */
