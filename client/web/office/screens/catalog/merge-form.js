@@ -30,7 +30,11 @@ async function readPreview(itemId, into) {
 
 /** @type {(itemId: string, into: string) => HTMLElement[]} */
 function costWarning(itemId, into) {
-  const [own, other] = [itemId, into].map(entryOf).map((entry) => entry?.cost && JSON.stringify([entry.cost, entry.costHistory]));
+  const [own, other] = [itemId, into].map((id) => {
+    const { cost, costHistory = [] } = entryOf(id) ?? {};
+    // A single cost applies at all times, whatever its date.
+    return cost && JSON.stringify(costHistory.length > 1 ? costHistory : cost);
+  });
   return own && other && own !== other ? [banner("warn", text.mergeChangesCosts())] : [];
 }
 

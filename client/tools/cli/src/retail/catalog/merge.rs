@@ -72,11 +72,14 @@ impl MergeArgs {
     /// Either item may lack an entry, and the merge itself reports any other error.
     async fn warn_if_costs_differ(&self, client: &Client, out: &Output) {
         let Self { item, into, .. } = self;
+        // A single cost applies at all times, whatever its date.
+        let costs =
+            |it: &CatalogItem| json!([it.cost, (it.cost_history.len() > 1).then_some(&it.cost_history)]);
         if let Ok(old) = client.catalog_item(item).await
             && let Ok(new) = client.catalog_item(into).await
             && old.cost.is_some()
             && new.cost.is_some()
-            && json!([old.cost, old.cost_history]) != json!([new.cost, new.cost_history])
+            && costs(&old) != costs(&new)
         {
             out.note(&format!(
                 "warning: the items' costs differ. The merge values {item} at the costs of {into}, also in past months, and cannot be undone"
