@@ -161,11 +161,17 @@ impl Run {
             // A batch stores its notices at its end. They then get later numbers than the records of its later commands.
             if letters(&self.live).iter().any(|letter| !letters_before.contains(letter)) {
                 assert_eq!(letters(&self.twin), letters(&self.live), "{entry:?}");
-                // An order keeps the number of a report without an event id, so only its view is the same.
-                let unnumbered =
-                    |state: &Inventory| Digest { registry: 0, keys: 0, orders: 0, ..state.digest() };
+                // An order or a transfer keeps the number of a report without an event id, so only its view is the same.
+                let unnumbered = |state: &Inventory| Digest {
+                    registry: 0,
+                    keys: 0,
+                    orders: 0,
+                    transfers: 0,
+                    ..state.digest()
+                };
                 let orders = |state: &Inventory| state.orders(None, None, usize::MAX).items;
                 assert_eq!(orders(&self.twin), orders(&self.live), "{entry:?}");
+                assert_eq!(Views::of(&self.twin).transfers, Views::of(&self.live).transfers, "{entry:?}");
                 assert_eq!(unnumbered(&self.twin), unnumbered(&self.live), "{entry:?}");
                 self.twin = copy(&self.live);
             }

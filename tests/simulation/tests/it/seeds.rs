@@ -17,7 +17,7 @@ fn many_seeds_pass_every_check_with_full_coverage() {
 
 #[test]
 fn seeds_in_which_notices_fill_the_dead_letter_queue_pass_every_check() {
-    let outcomes = [14_070_191, 14_070_263, 316].map(|seed| run(seed, false));
+    let outcomes = [14_070_191, 14_070_263, 18].map(|seed| run(seed, false));
     for outcome in &outcomes {
         assert!(outcome.finding.is_none(), "{}", outcome.summary());
     }
