@@ -123,7 +123,7 @@ async fn amend_ship_and_cancel_a_transfer(chain: &Chain) {
     desk.save("2 líneas están en camino").await;
     assert_eq!(row(chain, "VLC", 506).await["incoming"], 8);
     desk.act("cancel-all").await;
-    desk.sees("dialog", "Usar la fecha del envío").await;
+    desk.sees("label", "Usar la fecha del envío").await;
     desk.browser.run(&choose_days_ago(2)).await;
     desk.click(SUBMIT, "").await;
     desk.sees("[role=alert]", "anterior al envío").await;
