@@ -158,12 +158,14 @@ impl ItemBooks {
         }
         (self.figures.opening, self.figures.closing) = (self.opening[ON_HAND], self.closing[ON_HAND]);
         let scale = 10_i128.pow(self.entry.tagged.unit.as_ref().map_or(0, Unit::decimals).into());
+        // An undone import leaves changes that cancel each other.
+        let is_blank = self.figures == ItemFigures::default() && self.closing[IN_TRANSIT] == 0;
         ItemPeriod {
             values: self.values.into_iter().map(|valued| valued.settle(scale)).collect(),
             entry: self.entry,
             figures: self.figures,
             in_transit: self.closing[IN_TRANSIT],
-            lacks_cost: self.lacks_cost,
+            lacks_cost: self.lacks_cost && !is_blank,
         }
     }
 

@@ -407,6 +407,16 @@ fn restated_opening_stock_falls_on_the_day_when_its_row_was_created() {
 }
 
 #[test]
+fn an_item_whose_opening_stock_was_undone_needs_no_cost() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.send(&json!({"op": "createSku", "storeId": "S3", "itemId": "mug", "available": 12}));
+    assert!(periods(&shop, "S3", 0, 0)[0].lacks_cost);
+    let at = "1970-01-01T00:00:00Z";
+    shop.send(&json!({"op": "count", "storeId": "S3", "itemId": "mug", "counted": 0, "occurredAt": at}));
+    assert!(!periods(&shop, "S3", 0, 0)[0].lacks_cost);
+}
+
+#[test]
 fn a_book_entry_that_nothing_precedes_is_opening_stock() {
     // A step is a book entry or a sale with its quantity and day, or the withdrawal of the first count. The row is created on day 0,
     // and the steps are sent on day 5.
