@@ -6,7 +6,14 @@ import re
 import unittest
 from pathlib import Path
 
-SERVERS = ["cluster/api", "cluster/server/http", "node", "client/services/order", "client/services/common", "client/services/sync"]
+SERVERS = [
+    "cluster/api",
+    "cluster/server/http",
+    "node",
+    "client/services/order",
+    "client/services/common",
+    "client/services/sync",
+]
 
 
 class ProblemMembers(unittest.TestCase):

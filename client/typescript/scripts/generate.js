@@ -167,9 +167,7 @@ for (const operations of Object.values(documents[2]?.webhooks ?? {})) {
 }
 if (webhooks.length === 0) throw new Error("the sync service's document describes no webhooks");
 definitions.set("Routes", objectOf([...routes].map(([name, schema]) => ({ name, required: true, schema }))));
-// The released union keeps its members. Order events go only to a subscription that asks for them.
-const stockMessages = webhooks.filter((schema) => !JSON.stringify(schema).includes("/OrderEventsMessage"));
-definitions.set("WebhookEvent", { description: "The body of a webhook message.", oneOf: stockMessages });
+definitions.set("WebhookEvent", { description: "The body of a webhook message.", oneOf: webhooks });
 
 // The fields of batch commands repeat those of the single routes, where they are documented.
 const withoutDescriptions = JSON.stringify(definitions.get("BatchCommand"), (key, value) =>

@@ -37,6 +37,8 @@ pub struct Document {
     pub(super) operations: Vec<Operation>,
     /// The path items of the requests that the service sends, by name.
     pub(crate) webhooks: Map<String, Value>,
+    /// The requests that only some subscriptions get, as callbacks of the operation that creates one.
+    pub(crate) subscription_callbacks: Map<String, Value>,
 }
 
 fn generator(contract: Contract) -> SchemaGenerator {
@@ -61,6 +63,7 @@ impl Document {
             defined: Map::new(),
             operations: Vec::new(),
             webhooks: Map::new(),
+            subscription_callbacks: Map::new(),
         }
     }
 
@@ -242,6 +245,11 @@ impl Document {
             },
             "security": [{}, {"key": []}],
         });
+        if let Some(subscribe) = document.pointer_mut("/paths/~1subscriptions/post")
+            && !self.subscription_callbacks.is_empty()
+        {
+            subscribe["callbacks"] = Value::Object(self.subscription_callbacks);
+        }
         if !self.webhooks.is_empty() {
             document["webhooks"] = Value::Object(self.webhooks);
         }

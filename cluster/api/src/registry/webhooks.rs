@@ -64,7 +64,13 @@ pub fn describe_stock_webhooks<Reset: JsonSchema>(document: &mut Document) {
                 "default": {"description": format!("{RETRIED} After the last attempt, the message becomes a dead letter.")},
             },
         });
-        document.webhooks.insert(kind.to_owned(), json!({"post": operation}));
+        // A receiver that was generated from a release takes every entry of `webhooks` for a stock message.
+        if kind.starts_with("stock.") {
+            document.webhooks.insert(kind.to_owned(), json!({"post": operation}));
+        } else {
+            let callback = json!({"{$request.body#/url}": {"post": operation}});
+            document.subscription_callbacks.insert(kind.to_owned(), callback);
+        }
     }
 }
 

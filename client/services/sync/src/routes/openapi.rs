@@ -304,12 +304,15 @@ mod tests {
     #[test]
     fn the_document_describes_each_webhook_message_and_the_rate_limit() {
         let document = document().into_json();
-        for (kind, name) in [
-            ("stock.movements", "MovementsMessage"),
-            ("stock.reset", "ResetMessage"),
-            ("order.events", "OrderEventsMessage"),
+        let (webhooks, callbacks) =
+            (&document["webhooks"], &document["paths"]["/subscriptions"]["post"]["callbacks"]);
+        assert_eq!(webhooks.as_object().unwrap().len(), 2);
+        for (kind, name, item) in [
+            ("stock.movements", "MovementsMessage", &webhooks["stock.movements"]),
+            ("stock.reset", "ResetMessage", &webhooks["stock.reset"]),
+            ("order.events", "OrderEventsMessage", &callbacks["order.events"]["{$request.body#/url}"]),
         ] {
-            let body = &document["webhooks"][kind]["post"]["requestBody"]["content"]["application/json"];
+            let body = &item["post"]["requestBody"]["content"]["application/json"];
             assert_eq!(body["schema"]["$ref"], format!("#/components/schemas/{name}"));
             assert_eq!(document["components"]["schemas"][name]["properties"]["type"]["const"], kind);
         }
