@@ -5,6 +5,7 @@ use holdfast_model::{ItemId, Refusal, RowKey, ShortLine, StoreId};
 use serde_json::{Value, json};
 
 use super::*;
+use crate::routes::SubscribeRoute;
 use crate::{ErrorCode, PROBLEM_JSON, Problem, Row, aborted_batch};
 
 /// Returns the node's OpenAPI document and a second one built from the parts that the order and sync services use.
@@ -13,6 +14,8 @@ fn documents() -> [Value; 2] {
     describe_orders(&mut service);
     describe_service(&mut service, "Check readiness", "text/plain");
     describe_refund_webhook(&mut service);
+    // Order events are a callback of this operation.
+    service.operation(SubscribeRoute::Subscribe, "createSubscription", "Create a subscription");
     describe_stock_webhooks::<Row>(&mut service);
     [node().into_json(), service.into_json()]
 }
