@@ -157,7 +157,7 @@ impl Summary {
     /// Summarises `figures` with the machine and settings of a published run.
     pub fn example(figures: &Figures) -> Self {
         let published: Self =
-            serde_json::from_str(include_str!("../../../../docs/performance/budget-guided.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../docs/performance/launch-guided.json")).unwrap();
         Self::new(published.machine, published.settings, figures)
     }
 }
