@@ -50,7 +50,9 @@ fn raise(app: &App, cause: &'static str, body: Value, warning: String, advice: &
         return app.set_warning(cause, Some(format!("{warning}; {}", problem.detail)));
     }
     let number = app.outbox.lock().last_number();
-    app.view.lock().note(|state| state.lost_outbox = Some(LostOutbox { number, warning }));
+    let mut view = app.view.lock();
+    view.note(|state| state.lost_outbox = Some(LostOutbox { number, warning }));
+    view.sync();
 }
 
 fn is_lost(app: &App, status: &StoreStatus) -> bool {

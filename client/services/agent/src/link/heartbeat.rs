@@ -100,6 +100,10 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
                 state.current_at_ms = now.0;
             }
         });
+        // If the directory were new again after a power loss, this process's heartbeats would look like those of a lost one.
+        if is_first_contact {
+            view.sync();
+        }
         epoch
     };
     let epoch = app.blocking(check).await;

@@ -2,7 +2,8 @@
 //!
 //! The *outbox* has the events, and is fsynced before one is acknowledged. The *view* has everything that can be derived again: rows,
 //! the catalog and the progress of delivery. It is written after the outbox and without fsync, so it is never ahead of it. It also has
-//! a second copy of each undelivered event, by which a corrupt outbox is noticed and repaired.
+//! a second copy of each undelivered event, by which a corrupt outbox is noticed and repaired. Whether the directory is new or
+//! has lost events cannot be derived, so the view is fsynced when that becomes known.
 
 mod checkpoint;
 mod entry;
@@ -85,6 +86,7 @@ pub fn open(dir: &Path, store: &StoreId) -> Result<(Outbox, View), String> {
     };
     if is_new {
         view.note(|state| state.is_new_directory = true);
+        view.sync();
     }
     if let Err(error) = view.catch_up(&mut outbox) {
         tracing::warn!(%error, "look-ups do not include the latest events, because the view cannot be written");

@@ -61,3 +61,51 @@ async fn a_lost_disk_is_reported_until_an_operator_deletes_its_notice() {
     until(&store.centre, "/stores/S1", |status| status["warning"].is_null()).await;
     assert!(store.letters().await.is_empty());
 }
+
+/// Kills the agent, and drops what its view has written without fsync.
+async fn lose_power(store: &mut Store) {
+    store.agent.kill().await;
+    std::fs::remove_file(store.agent.dir.join("view.db-wal")).unwrap();
+}
+
+#[tokio::test]
+async fn a_power_loss_after_the_first_contact_is_no_lost_disk() {
+    let mut store = Store::prepare(&[]).await;
+    store.link.cut(true);
+    store.agent.run();
+    until(&store.agent.http(), "/status", Value::is_object).await;
+    store.report(sale("first", 1)).await.expect(200);
+    assert_eq!(store.agent.stop().await, 0);
+    store.link.cut(false);
+    store.start().await;
+    until(&store.centre, "/stores/S1", |status| status["checkpoint"].is_string()).await;
+
+    lose_power(&mut store).await;
+    store.start().await;
+    let status = until(&store.centre, "/stores/S1", |status| status["agents"][1].is_object()).await;
+    assert!(status["warning"].is_null(), "{status}");
+    assert!(store.letters().await.is_empty());
+}
+
+#[tokio::test]
+async fn a_power_loss_does_not_hide_a_lost_disk() {
+    // No event has been delivered, so no checkpoint can reveal the loss.
+    let mut store = Store::open(&[]).await;
+    until(&store.centre, "/stores/S1", |status| status["agents"][0].is_object()).await;
+    store.agent.kill().await;
+    store.link.cut(true);
+    store.agent = Agent::prepare(std::slice::from_ref(&store.link.address), "S1", &FAST);
+    store.agent.run();
+    until(&store.agent.http(), "/status", Value::is_object).await;
+
+    // The first power loss precedes the notice, and the second follows it.
+    for agents in 1..=2 {
+        lose_power(&mut store).await;
+        store.link.cut(false);
+        store.start().await;
+        let status = until(&store.centre, "/stores/S1", |status| status["agents"][agents].is_object()).await;
+        assert!(status["warning"].as_str().is_some_and(|it| it.contains("may be missing")), "{status}");
+    }
+    store.delivered().await;
+    assert_eq!(store.letters().await.len(), 1);
+}

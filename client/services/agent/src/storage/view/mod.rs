@@ -220,6 +220,14 @@ impl View {
         }
     }
 
+    /// Makes the view survive a power loss as it is now. State that cannot be derived again needs this.
+    pub fn sync(&self) {
+        // A checkpoint starts with an fsync of the log.
+        if let Err(error) = self.connection.query_row("PRAGMA wal_checkpoint", [], |_| Ok(())) {
+            tracing::warn!(%error, "cannot sync the view");
+        }
+    }
+
     /// Starts to load a new copy, which a position in the stream no longer describes.
     pub fn begin_copy(&mut self, copy: Copy) -> rusqlite::Result<()> {
         self.write(|view| {
