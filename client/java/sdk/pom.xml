@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>holdfast-sdk</artifactId>
   <description>The Java client for Holdfast</description>

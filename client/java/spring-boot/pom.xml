@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>holdfast-spring-boot</artifactId>
   <description>Spring Boot auto-configuration for Holdfast</description>
