@@ -37,10 +37,7 @@ pub use types::commands::properties::{Effect, Properties, Target};
 pub use types::commands::qualified::{
     CommandOptions, Qualified, TaggedOptions, share_scopes, split_requests,
 };
-pub use types::encoding::reply::{
-    decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
-    encode_version_7_replies, encode_version_8_replies, encode_version_9_replies,
-};
+pub use types::encoding::reply::{decode_replies, encode_replies};
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use types::ledger::links::{NEGATIVE_BALANCE, ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
 pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};

@@ -1,17 +1,16 @@
 //! The response to a JSON batch.
 
-use holdfast_model::{Outcome, Refusal, Reply, codec};
+use holdfast_model::{Outcome, Refusal, Reply};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::requests::MAX_BATCH_COMMANDS;
 use crate::catalog::CatalogItem;
 use crate::cluster::settings;
 use crate::holds::Hold;
-use crate::orders::{Order, OrderDetails};
+use crate::orders::OrderDetails;
 use crate::problem::Problem;
 use crate::stock::{Group, Row};
-use crate::transfers::{Transfer, TransferDetails};
+use crate::transfers::TransferDetails;
 
 /// The problem for an atomic batch that was not applied. `failures` has the position and the problem of each refused command.
 pub fn aborted_batch(failures: impl IntoIterator<Item = (usize, Problem)>) -> Problem {
@@ -25,9 +24,6 @@ pub fn aborted_batch(failures: impl IntoIterator<Item = (usize, Problem)>) -> Pr
     let listed = failures.into_iter().map(|(index, failure)| json!(failure.with("index", index)));
     problem.with("failures", listed.collect::<Vec<_>>())
 }
-
-/// The replies to a batch in the binary encoding.
-pub type WireReplies = codec::AtMost<MAX_BATCH_COMMANDS, Reply>;
 
 /// The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from a [`ResponseBody`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,84 +49,47 @@ pub struct BatchOutcome<B = Value> {
     pub body: B,
 }
 
-impl BatchOutcome<AnswerBody> {
+impl BatchOutcome<ResponseBody> {
     /// Converts a reply. If `created` is set, a success that is not a replay has status 201 instead of 200.
     #[must_use]
     pub fn of(reply: &Reply, created: bool) -> Self {
         Self::explained(reply, created, |refusal| refusal.into())
     }
-}
 
-impl<B: for<'a> From<&'a Outcome> + From<Problem>> BatchOutcome<B> {
-    /// Like [`BatchOutcome::of`], for either kind of body, and with `explain` as the source of a refusal's problem.
+    /// Like [`Self::of`], with `explain` as the source of a refusal's problem.
     pub fn explained(reply: &Reply, created: bool, explain: impl FnOnce(&Refusal) -> Problem) -> Self {
         let ok = if created && !reply.replayed { 201 } else { 200 };
         let (status, body) = match &reply.result {
-            Ok(outcome) => (ok, B::from(outcome)),
+            Ok(outcome) => (ok, outcome.into()),
             Err(refusal) => {
                 let problem = explain(refusal);
-                (problem.status, B::from(problem))
+                (problem.status, ResponseBody::Problem(problem))
             }
         };
         Self { status, replayed: reply.replayed, seq: reply.seq.0, body }
     }
 }
 
-/// The response body of a command, as a node sends it.
+/// The response body of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
-#[non_exhaustive]
+#[allow(clippy::large_enum_variant, reason = "a body is serialized as soon as it is built")]
 pub enum ResponseBody {
-    /// The order after the command.
-    Order(OrderDetails),
-    /// The transfer after the command.
-    Transfer(TransferDetails),
-    /// Any other result.
-    Other(AnswerBody),
-}
-
-impl From<&Outcome> for ResponseBody {
-    fn from(outcome: &Outcome) -> Self {
-        match outcome {
-            Outcome::Order(order) => Self::Order(order.into()),
-            Outcome::Transfer(transfer) => Self::Transfer(transfer.into()),
-            other => Self::Other(other.into()),
-        }
-    }
-}
-
-impl From<Problem> for ResponseBody {
-    fn from(problem: Problem) -> Self {
-        Self::Other(problem.into())
-    }
-}
-
-impl From<Problem> for AnswerBody {
-    fn from(problem: Problem) -> Self {
-        Self::Problem(problem)
-    }
-}
-
-/// The response body of a command, with the fields that orders and transfers had in release 0.4.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
-#[allow(clippy::large_enum_variant, reason = "released programs match on the unboxed variants")]
-pub enum AnswerBody {
     /// The row after the command.
     Row(Row),
     /// The hold after the command.
     Hold(Hold),
     /// The transfer after the command.
-    Transfer(Transfer),
+    Transfer(TransferDetails),
     /// The order after the command.
-    Order(Order),
+    Order(OrderDetails),
     /// Why the command was refused.
     Problem(Problem),
     /// The result of any other command.
     Other(Value),
 }
 
-impl From<&Outcome> for AnswerBody {
+impl From<&Outcome> for ResponseBody {
     fn from(outcome: &Outcome) -> Self {
         match outcome {
             Outcome::Row(row) | Outcome::Removed(row) => Self::Row(row.into()),

@@ -36,11 +36,11 @@ pub(crate) mod openapi {
                     .operation(route, "batch", "Apply several commands in one request")
                     .query::<bool>(
                         "details",
-                        "In a binary response, include the fields that model version 5 added.",
+                        "A binary batch must set this to true. A JSON batch ignores it.",
                     )
                     .query::<u32>(
                         "modelVersion",
-                        "With `details`, the newest model version whose replies the client can decode. Defaults to 6.",
+                        "The newest version of the binary replies that the client can decode. A binary batch must state 10 or more.",
                     )
                     .query::<bool>(
                         "background",

@@ -40,20 +40,20 @@ open_requests! {
         /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         keep_quantities: bool,
-        /// The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9.
+        /// The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         category: Option<Option<Reference>>,
-        /// Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9.
+        /// Who supplies the item. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         supplier: Option<Option<Reference>>,
-        /// Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9.
+        /// Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         attributes: Option<Option<Metadata>>,
-        /// The current cost. If absent, it stays as it is. Null removes it. Needs model version 9.
+        /// The current cost. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         cost: Option<Option<ItemCost>>,
         /// The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-        /// cost applies from now. Needs model version 10.
+        /// cost applies from now.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "cost_from")]
         cost_from: Option<Timestamp>,
         /// Accepted and ignored, like `stopSale`.
@@ -74,7 +74,7 @@ open_requests! {
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// Accepted and ignored, because programs written for release 0.3 put back an entry as they read it.
+        /// Accepted and ignored, so that a caller can put back an entry as it read it.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
         #[cfg_attr(feature = "openapi", schemars(skip))]
@@ -207,10 +207,7 @@ open_responses! {
         /// True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         weight_required: bool,
-        /// With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        kits_digest: Option<String>,
-        /// With `rowless=true`, a hash of all such entries.
+        /// With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         rowless_digest: Option<String>,
     }
@@ -369,6 +366,6 @@ impl CatalogPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(items: Vec<CatalogItem>, next: Option<u64>) -> Self {
-        Self { items, next, code_qty: None, weight_required: false, kits_digest: None, rowless_digest: None }
+        Self { items, next, code_qty: None, weight_required: false, rowless_digest: None }
     }
 }

@@ -7,7 +7,7 @@ use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::{Timestamp, parse_member, rfc3339};
 
 open_requests! {
-    /// Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10.
+    /// Begins an item's launch, or replaces both of its terms and keeps its counters.
     NewLaunch {
         ;
         /// Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started.

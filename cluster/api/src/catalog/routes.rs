@@ -76,12 +76,12 @@ pub(crate) mod openapi {
                     .takes::<NewStopSale>()
                     .changes()
                     .answers::<CatalogItem>(200, "The item's entry.")
-                    .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::ModelVersion]),
+                    .refuses(&[Code::UnknownItem, Code::CatalogFull]),
                 StopSaleRoute::Resume => document
                     .operation(route, "resumeSale", "End an item's stop-sale")
                     .changes()
                     .answers::<CatalogItem>(200, "The item's entry.")
-                    .refuses(&[Code::UnknownItem, Code::ModelVersion, Code::UnsupportedMediaType]),
+                    .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType]),
                 StopSaleRoute::Orders => document
                     .operation(route, "itemOrders", "List the open or the shipped orders of an item")
                     .query_of("stage", &["OPEN", "SHIPPED"], "Which orders to list. The default is `OPEN`.")
@@ -111,12 +111,12 @@ pub(crate) mod openapi {
             .takes::<NewLaunch>()
             .changes()
             .answers::<CatalogItem>(200, "The item's entry.")
-            .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::ModelVersion]);
+            .refuses(&[Code::UnknownItem, Code::CatalogFull]);
         document
             .operation(LaunchRoute::End, "endLaunch", "End an item's launch and its counters")
             .changes()
             .answers::<CatalogItem>(200, "The item's entry.")
-            .refuses(&[Code::UnknownItem, Code::ModelVersion, Code::UnsupportedMediaType]);
+            .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType]);
         document
             .operation(CategoryRoute::List, "categories", "List the catalog's categories")
             .looks()
@@ -172,7 +172,7 @@ pub(crate) mod openapi {
                     .query::<bool>("uncataloged", "Whether items that have rows in the caller's stores but no entry are listed too.")
                     .query::<bool>(
                         "rowless",
-                        "Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items.",
+                        "Only the entries that decide how availability is derived: kits, aliases and untracked items.",
                     )
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()

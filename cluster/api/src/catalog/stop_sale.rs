@@ -8,7 +8,7 @@ use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
 open_requests! {
-    /// Stops the sale of an item and its kits in every store. Needs model version 9.
+    /// Stops the sale of an item and its kits in every store.
     NewStopSale {
         /// What staff are told, such as the number of a recall.
         reason: Reason,

@@ -12,14 +12,11 @@ mod generator_tests;
 mod normalize;
 mod operation;
 mod problem;
-mod routes;
 pub(crate) mod schema;
 
 pub use answers::{DeadLetterRef, GroupRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
 pub use builder::OperationBuilder;
 pub use document::Document;
-#[allow(deprecated, reason = "existing callers import it from here")]
-pub use routes::routes_in;
 pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, signals, utc};
 
 // Callers find the descriptions here, beside the builder.

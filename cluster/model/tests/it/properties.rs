@@ -8,7 +8,7 @@ use holdfast_model::{
     Applied, ClusterTime, Command, ConfigChange, DeadLetterId, Direction, Entry, Event, Fact, FactKind,
     Inventory, LetterAction, LetterBody, LetterStatus, MODEL_VERSION, Occurred, OrderStatus, OrderView, Page,
     Quantity, ReceiptKind, Record, Refusal, Reply, RowKey, Setting, StoreId, SubscriptionId, UtcMillis,
-    VERSION_8, codec, decode_replies, encode_released_replies, encode_replies,
+    VERSION_8, codec, decode_replies, encode_replies,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -124,7 +124,6 @@ fn check_codecs_agree(entry: &Entry, applied: &Applied) {
     assert_eq!(codec::encode_fast(&applied.replies), bytes);
     let codec::AtMost::<MAX_REPLIES, Reply>(replies) = codec::decode_fast(&bytes).unwrap();
     assert_eq!(codec::encode(&replies), bytes);
-    assert_eq!(encode_released_replies(applied.replies.clone()), bytes);
     assert_eq!(decode_replies::<MAX_REPLIES>(&encode_replies(&applied.replies)).unwrap(), applied.replies);
 }
 

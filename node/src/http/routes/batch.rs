@@ -6,21 +6,19 @@ use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
     BatchBody, BatchCommand, BatchOutcome, BatchRequest, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM,
-    Problem, ResponseBody, WireBatch, aborted_batch, check_post_url_in,
+    Problem, WireBatch, aborted_batch, check_post_url_in,
 };
+use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
-use holdfast_model::{
-    Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, VERSION_8, codec,
-    encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
-    encode_version_8_replies, encode_version_9_replies,
-};
+use holdfast_model::{Command, Effect, Outcome, Refusal, Reply, Seq, VERSION_10, codec, encode_replies};
 use serde::{Serialize, Serializer};
 
 use super::calls::calls;
 use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
+use crate::http::read_path::parse_query;
 use crate::http::reply::RefusalContext;
 use crate::http::write::idempotency::{KeyText, Submission};
 use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all_async, is_octets};
@@ -52,59 +50,40 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// How the replies to a batch are encoded.
+/// How a batch and its replies are encoded.
 #[derive(Clone, Copy)]
 enum Encoding {
     Json,
-    /// The binary encoding that released clients read.
-    Released,
-    /// The binary encoding with the fields that model version 5 adds.
-    Version6,
-    /// The binary encoding without tagged fields.
-    Version7,
-    /// The binary encoding that does not say whether a row's sale is stopped.
-    Version8,
-    /// The binary encoding in which the refusal of a launch is a plain shortage.
-    Version9,
-    /// The binary encoding with every field and variant of this release.
-    Current,
+    Binary,
 }
 
 impl Encoding {
-    fn of(parts: &Parts) -> Result<Self, Problem> {
-        let value = |name| parameter(parts, name);
-        let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
-        let binary = match value("details=") {
-            None | Some("false") => Self::Released,
-            Some("true") if version >= Some(holdfast_model::VERSION_10) => Self::Current,
-            Some("true") if version >= Some(holdfast_model::VERSION_9) => Self::Version9,
-            Some("true") if version >= Some(VERSION_8) => Self::Version8,
-            Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Version7,
-            Some("true") => Self::Version6,
-            Some(other) => return Err(malformed(format!("details must be true or false, got {other:?}"))),
-        };
-        Ok(if is_octets(&parts.headers) { binary } else { Self::Json })
+    /// Refuses a binary batch, before it takes effect, if its client would misread the replies.
+    fn of(parts: &Parts, params: &Params) -> Result<Self, Problem> {
+        let (details, version) = (params.boolean("details")?, params.number("modelVersion")?);
+        if !is_octets(&parts.headers) {
+            Ok(Self::Json)
+        } else if details && version >= Some(VERSION_10.into()) {
+            Ok(Self::Binary)
+        } else {
+            Err(malformed(format!(
+                "a binary batch needs details=true and a modelVersion of at least {VERSION_10}: upgrade this client to release 0.6 \
+                 or later, or send the batch as JSON"
+            )))
+        }
     }
-}
-
-/// The value after `prefix` in the query. Unlike a read, this route ignores unknown parameters, as it did before it had any.
-fn parameter<'a>(parts: &'a Parts, prefix: &str) -> Option<&'a str> {
-    parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix(prefix))
 }
 
 async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
-    let encoding = Encoding::of(&buffered.parts)?;
-    let mut turn = background_turn(&app, &buffered.parts).await?;
+    let params = parse_query(&buffered.parts.uri, &["details", "modelVersion", "background"])?;
+    let encoding = Encoding::of(&buffered.parts, &params)?;
+    let is_background = params.boolean("background")? && app.replica().leads();
+    let mut turn = if is_background { Some(BackgroundTurn::take(&app).await?) } else { None };
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
-        Encoding::Released
-        | Encoding::Version6
-        | Encoding::Version7
-        | Encoding::Version8
-        | Encoding::Version9
-        | Encoding::Current => without_marker(decode_compact(&buffered.body)?)?,
+        Encoding::Binary => without_marker(decode_compact(&buffered.body)?)?,
     };
     if let Some(turn) = &mut turn {
         turn.commands = commands.len();
@@ -113,13 +92,14 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
     let is_empty = created.is_empty();
-    let respond =
-        move |replies, ended: &RefusalContext| answer(ended, encoding, is_atomic, &created, replies);
+    let respond = move |replies: &[Reply], ended: &RefusalContext| {
+        answer(ended, encoding, is_atomic, &created, replies)
+    };
     let submission = submission_of(commands, is_atomic, &buffered.parts)?;
     if is_empty {
         buffered.validate_routing_headers(&app)?;
         let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect(), &RefusalContext::default()));
+        return Ok(respond(is_atomic.then_some(of_marker).as_slice(), &RefusalContext::default()));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
     let requests = &submission.requests;
@@ -138,7 +118,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_inline_bytes =
         if matches!(encoding, Encoding::Json) { MAX_INLINE_JSON_BYTES } else { MAX_INLINE_BYTES };
     let response = execute_all_async(&app, &buffered, submission, |submitted, ended| async move {
-        let encode = move || respond(submitted.replies, &ended);
+        let encode = move || respond(&submitted.replies, &ended);
         if bytes <= max_inline_bytes {
             encode()
         } else {
@@ -146,19 +126,6 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         }
     });
     Ok(response.await)
-}
-
-/// Waits for the turn of a background batch on the leader.
-async fn background_turn(app: &App, parts: &Parts) -> Result<Option<BackgroundTurn>, Problem> {
-    let is_background = match parameter(parts, "background=") {
-        None | Some("false") => false,
-        Some("true") => true,
-        Some(other) => return Err(malformed(format!("background must be true or false, got {other:?}"))),
-    };
-    if !is_background || !app.replica().leads() {
-        return Ok(None);
-    }
-    BackgroundTurn::take(app).await.map(Some)
 }
 
 /// Removes the marker from the start of a binary batch, and returns whether there was one.
@@ -269,21 +236,16 @@ fn answer(
     encoding: Encoding,
     is_atomic: bool,
     created: &[bool],
-    replies: Vec<Reply>,
+    replies: &[Reply],
 ) -> Response {
     match (encoding, replies.split_first()) {
-        (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
-        (Encoding::Version6, _) => with_body(200, OCTET_STREAM, encode_version_6_replies(replies)),
-        (Encoding::Version7, _) => with_body(200, OCTET_STREAM, encode_version_7_replies(&replies)),
-        (Encoding::Version8, _) => with_body(200, OCTET_STREAM, encode_version_8_replies(replies)),
-        (Encoding::Version9, _) => with_body(200, OCTET_STREAM, encode_version_9_replies(replies)),
-        (Encoding::Current, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
+        (Encoding::Binary, _) => with_body(200, OCTET_STREAM, encode_replies(replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
             Ok(_) => outcomes(ended, created, rest),
             Err(Refusal::KeyReused) => problem(&Problem::from(&Refusal::KeyReused)),
             Err(_) => aborted(ended, rest),
         },
-        (Encoding::Json, _) => outcomes(ended, created, &replies),
+        (Encoding::Json, _) => outcomes(ended, created, replies),
     }
 }
 
@@ -296,9 +258,10 @@ fn aborted(ended: &RefusalContext, replies: &[Reply]) -> Response {
 }
 
 fn outcomes(ended: &RefusalContext, created: &[bool], replies: &[Reply]) -> Response {
-    let outcomes = replies.iter().zip(created).map(|(reply, &created)| {
-        BatchOutcome::<ResponseBody>::explained(reply, created, |refusal| ended.problem(refusal))
-    });
+    let outcomes = replies
+        .iter()
+        .zip(created)
+        .map(|(reply, &created)| BatchOutcome::explained(reply, created, |refusal| ended.problem(refusal)));
     json(200, &LazyResult { outcomes })
 }
 

@@ -12,8 +12,8 @@ use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    CatalogFilter, CatalogRefusal, Code, FrozenCatalog, ItemId, ItemName, MAX_METADATA_ENTRIES, Reference,
-    Refusal, StoreId, VERSION_9,
+    CatalogFilter, CatalogRefusal, Code, FrozenCatalog, Inventory, ItemId, ItemName, MAX_METADATA_ENTRIES,
+    Reference, Refusal, StoreId,
 };
 use tokio::time::timeout;
 
@@ -170,7 +170,7 @@ async fn find(app: &App, principal: &Principal, params: &Params) -> Result<Catal
     (filter.words, filter.only_kits) = (words.map(|words| words.to_string()).unwrap_or_default(), only_kits);
     filter.only_rowless = only_rowless;
     filter.contains.clone_from(&items.text);
-    let mut page = scan(app, move |catalog, version| search(catalog, version, &filter, after, limit)).await?;
+    let mut page = scan(app, move |catalog| search(catalog, &filter, after, limit)).await?;
     if items.with_uncataloged && !needs_entry && page.next.is_none() {
         items.append_uncataloged(app, &mut page, after, limit).await;
     }
@@ -189,43 +189,29 @@ fn by_code(app: &App, code: &Code, items: &ItemSearch<'_>) -> CatalogPage {
 /// a lock nor for a core.
 async fn scan<T: Send + 'static>(
     app: &App,
-    read: impl FnOnce(&FrozenCatalog, u32) -> T + Send + 'static,
+    read: impl FnOnce(&FrozenCatalog) -> T + Send + 'static,
 ) -> Result<T, Problem> {
     let turn = timeout(app.request_timeout(), app.catalog_search_turn().lock_owned()).await;
     let turn = turn
         .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many catalog searches are waiting; retry"))?;
-    let (catalog, version) =
-        app.replica().read(|inventory| (inventory.freeze_catalog(), inventory.model_version()));
+    let catalog = app.replica().read(Inventory::freeze_catalog);
     blocking(move || {
         let _turn = turn;
-        read(&catalog, version)
+        read(&catalog)
     })
     .await
 }
 
 async fn categories(State(app): State<App>, uri: Uri) -> HandlerResult {
     await_consistency(&app, &parse_query(&uri, &[])?).await?;
-    let list = scan(&app, |catalog, _| CategoryList::from(catalog.categories())).await?;
+    let list = scan(&app, |catalog| CategoryList::from(catalog.categories())).await?;
     page_response(&app, list.categories.len(), || list).await
 }
 
-fn search(
-    catalog: &FrozenCatalog,
-    version: u32,
-    filter: &CatalogFilter,
-    after: Option<u64>,
-    limit: usize,
-) -> CatalogPage {
+fn search(catalog: &FrozenCatalog, filter: &CatalogFilter, after: Option<u64>, limit: usize) -> CatalogPage {
     let page = catalog.find(filter, after, limit);
     let mut page = CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next);
-    page.kits_digest = filter.only_kits.then(|| format!("{:032x}", catalog.kits_digest));
-    if filter.only_rowless {
-        // Before version 9, an untracked component limits its kit like any other. The raise must therefore change the digest.
-        page.items.retain(|entry| {
-            version >= VERSION_9 || !entry.components.is_empty() || entry.merged_into.is_some()
-        });
-        page.rowless_digest = Some(format!("{:032x}", catalog.rowless_digest ^ u128::from(version)));
-    }
+    page.rowless_digest = filter.only_rowless.then(|| format!("{:032x}", catalog.rowless_digest));
     page
 }
 
@@ -266,17 +252,9 @@ async fn delete(State(app): State<App>, Path(item): Path<String>, request: Reque
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let item = id(&item)?;
     let mut body: CatalogDeletion = buffered.json()?;
-    // Released clients may send any other query, which is ignored.
-    if buffered
-        .parts
-        .uri
-        .query()
-        .is_some_and(|query| query.contains("correction") || query.contains("ifVersion"))
-    {
-        let params = parse_query(&buffered.parts.uri, &["correction", "ifVersion"])?;
-        body.correction |= params.boolean("correction")?;
-        body.if_version = params.number("ifVersion")?.or(body.if_version);
-    }
+    let params = parse_query(&buffered.parts.uri, &["correction", "ifVersion"])?;
+    body.correction |= params.boolean("correction")?;
+    body.if_version = params.number("ifVersion")?.or(body.if_version);
     let request = keyed(body.into_command(item), "catalog/delete", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
 }

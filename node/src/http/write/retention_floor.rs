@@ -17,24 +17,15 @@ const WINDOWS: [Setting; 3] = [Setting::KeyWindowMs, Setting::EndedWindowMs, Set
 /// Checks the settings that `requests` change.
 ///
 /// # Errors
-/// If they delete history, and `uri` does not allow that.
+/// If they delete history and `uri` does not allow that, or if `uri` has an unknown parameter.
 pub fn check(app: &App, uri: &Uri, requests: &[Request]) -> Result<(), Problem> {
-    // The commands of a batch are judged together, because each may lower one window.
-    let mut changes = Vec::new();
-    for request in requests {
-        if let Command::Configure { changes: more } = request.command.plain() {
-            changes.extend_from_slice(more);
-        }
-    }
-    if changes.is_empty() {
+    // A batch cannot change settings, so such a command is alone in its request.
+    let [request] = requests else { return Ok(()) };
+    let Command::Configure { changes } = request.command.plain() else { return Ok(()) };
+    if parse_query(uri, &[ACCEPT_DATA_LOSS])?.boolean(ACCEPT_DATA_LOSS)? {
         return Ok(());
     }
-    // A query without this parameter is ignored, as in earlier releases.
-    let is_named = uri.query().is_some_and(|query| query.contains(ACCEPT_DATA_LOSS));
-    if is_named && parse_query(uri, &[ACCEPT_DATA_LOSS])?.boolean(ACCEPT_DATA_LOSS)? {
-        return Ok(());
-    }
-    check_floors(app, &changes).and_then(|()| check_archive(app, &changes))
+    check_floors(app, changes).and_then(|()| check_archive(app, changes))
 }
 
 fn check_archive(app: &App, changes: &[ConfigChange]) -> Result<(), Problem> {

@@ -2,8 +2,7 @@
 
 use holdfast_model::{
     Action, ClusterTime, Command, Entry, Fetched, HoldId, Inventory, ItemId, LaunchCause, Line,
-    MAX_LAUNCH_OWNERS, MODEL_VERSION, OrderAction, Owner, Quantity, Refusal, Reply, decode_replies,
-    encode_version_9_replies,
+    MAX_LAUNCH_OWNERS, MODEL_VERSION, OrderAction, Owner, Quantity, Refusal, Reply,
 };
 use holdfast_oracles::commands::{Generator, ITEMS, Kind, keyless, parsed};
 use holdfast_oracles::mixed::views::Views;
@@ -113,8 +112,6 @@ fn at_the_cap_only_new_owners_are_refused_until_one_is_back_at_zero() {
     let refused = apply(&mut state, [reserve(cap, cap), reserve(cap + 1, 0)]);
     let [Reply { result: Err(refusal), .. }] = &refused[..] else { panic!("{refused:?}") };
     assert_eq!(refusal.launch().map(|it| it.cause), Some(LaunchCause::TooManyOwners));
-    let released = decode_replies::<1>(&encode_version_9_replies(refused)).unwrap();
-    assert!(matches!(released[0].result, Err(Refusal::InsufficientStock { .. })), "{released:?}");
     assert_eq!(
         apply(&mut state, [Command::Release { hold: hold(1), lines: None, reason: None }, reserve(cap, cap)]),
         []

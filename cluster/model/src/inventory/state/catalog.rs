@@ -26,8 +26,6 @@ pub struct FrozenCatalog {
     entries: CatalogPages,
     /// A hash of the whole catalog. A reader that keeps a copy compares it to learn of a change.
     pub digest: u128,
-    /// Like `digest`, for the kits alone.
-    pub kits_digest: u128,
     /// Like `digest`, for kits, aliases and untracked items.
     pub rowless_digest: u128,
 }
@@ -234,7 +232,6 @@ impl Inventory {
         FrozenCatalog {
             entries: catalog.frozen(),
             digest: catalog.digest(),
-            kits_digest: catalog.kits_digest(),
             rowless_digest: catalog.rowless_digest(),
         }
     }

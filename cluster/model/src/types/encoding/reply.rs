@@ -1,9 +1,8 @@
 //! The binary encoding of a batch's replies, for the node and the SDK.
 //!
-//! It starts with the replies in the encoding that released clients read. A client that asks for details gets them appended, if
-//! there are any. It therefore also reads the responses of older nodes.
+//! It has up to three lists: the replies in their frozen encoding, their details, and their tagged fields. Empty lists at the end are
+//! omitted.
 
-use std::borrow::Cow;
 use std::mem::swap;
 
 use bincode::de::BorrowDecoder;
@@ -14,12 +13,11 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
-    Backorder, CatalogRefusal, HoldDetail, HoldStatus, LaunchRefusal, MergeRefusal, OrderDetail,
-    OrderProgress, OrderStatus, Outcome, RefundKey, Refusal, Reply, RowDetail, RowKey, ShortLine,
-    SignalBasis, Source, Strategy, TaggedItem, TaggedOrder, TaggedTransfer, TransferDetail, UtcMillis,
+    Backorder, HoldDetail, LaunchRefusal, OrderDetail, OrderProgress, Outcome, RefundKey, Refusal, Reply,
+    RowDetail, SignalBasis, Strategy, TaggedItem, TaggedOrder, TaggedTransfer, TransferDetail, UtcMillis,
 };
 
-/// The fields of an outcome that its released encoding omits.
+/// The fields of an outcome that its frozen encoding omits.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum OutcomeDetail {
     Row(RowDetail),
@@ -175,158 +173,19 @@ impl OutcomeDetail {
 /// Encodes replies with their details, for a client that reads them with [`decode_replies`].
 #[must_use]
 pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
-    match by_position(replies, TaggedOutcome::of) {
-        tagged if tagged.is_empty() => encode_with_details(replies),
-        tagged => codec::encode_fast(&(replies, by_position(replies, OutcomeDetail::of), tagged)),
+    let (details, tagged) =
+        (by_position(replies, OutcomeDetail::of), by_position(replies, TaggedOutcome::of));
+    if !tagged.is_empty() {
+        codec::encode_fast(&(replies, details, tagged))
+    } else if !details.is_empty() {
+        codec::encode_fast(&(replies, details))
+    } else {
+        codec::encode_fast(replies)
     }
-}
-
-/// Encodes replies for a client that knows no later model version than 9.
-#[must_use]
-pub fn encode_version_9_replies(mut replies: Vec<Reply>) -> Vec<u8> {
-    for (position, refusal) in by_position(&replies, without_launch) {
-        replies[position].result = Err(refusal);
-    }
-    encode_replies(&replies)
-}
-
-/// The refusal of a launch as the shortage that its line could get before there were launches.
-fn without_launch(reply: &Reply) -> Option<Refusal> {
-    let Err(Refusal::Unsourced { lines, .. }) = &reply.result else { return None };
-    let mut line = lines.first().filter(|line| line.launch.is_some())?.clone();
-    line.launch = None;
-    let Source::Store(store) = line.source else {
-        return Some(Refusal::Unsourced { lines: vec![line], omitted: 0 });
-    };
-    let row = RowKey { store, item: line.item };
-    let lines = vec![ShortLine { row, requested: line.requested, available: line.available }];
-    Some(Refusal::InsufficientStock { lines, omitted: 0 })
-}
-
-/// Encodes replies for a client that knows no later model version than 8.
-#[must_use]
-pub fn encode_version_8_replies(mut replies: Vec<Reply>) -> Vec<u8> {
-    for reply in &mut replies {
-        if let Ok(Outcome::Row(row) | Outcome::Removed(row)) = &mut reply.result {
-            row.detail.sale_stopped = false;
-        }
-    }
-    encode_version_9_replies(replies)
-}
-
-/// Encodes replies without their tagged fields, for a client that knows no later model version than 7.
-#[must_use]
-pub fn encode_version_7_replies(replies: &[Reply]) -> Vec<u8> {
-    let mut known = Cow::Borrowed(replies);
-    for (position, refusal) in by_position(replies, version_7_refusal) {
-        known.to_mut()[position].result = Err(refusal);
-    }
-    encode_with_details(&known)
-}
-
-/// The closest refusal of model version 7, if a released command has got a later one.
-fn version_7_refusal(reply: &Reply) -> Option<Refusal> {
-    let Err(Refusal::Catalog(refusal)) = &reply.result else { return without_launch(reply) };
-    match refusal {
-        CatalogRefusal::UnitInUse(item) => Some(CatalogRefusal::HasRows(item.clone()).into()),
-        CatalogRefusal::WeightRequired(item)
-        | CatalogRefusal::IsAlias(item, _)
-        | CatalogRefusal::Merge(MergeRefusal::EarlierCount(item)) => {
-            Some(CatalogRefusal::UnknownItem(item.clone()).into())
-        }
-        _ => None,
-    }
-}
-
-fn encode_with_details(replies: &[Reply]) -> Vec<u8> {
-    let details = by_position(replies, OutcomeDetail::of);
-    if details.is_empty() { codec::encode_fast(replies) } else { codec::encode_fast(&(replies, details)) }
 }
 
 fn by_position<T>(replies: &[Reply], part: impl Fn(&Reply) -> Option<T>) -> Vec<(usize, T)> {
     replies.iter().enumerate().filter_map(|(position, reply)| Some((position, part(reply)?))).collect()
-}
-
-/// Encodes replies with the details of model version 6, for a client that knows no later version.
-#[must_use]
-pub fn encode_version_6_replies(mut replies: Vec<Reply>) -> Vec<u8> {
-    replies.iter_mut().for_each(downgrade_to_version_6);
-    encode_version_7_replies(&replies)
-}
-
-/// Replaces what a released command can get from model version 7 with the closest reply of version 6.
-fn downgrade_to_version_6(reply: &mut Reply) {
-    if let Some(refusal) = without_launch(reply) {
-        reply.result = Err(refusal);
-    }
-    let refusal = match &mut reply.result {
-        Ok(Outcome::Transfer(transfer)) => {
-            return (transfer.detail.blocked, transfer.detail.excess) = Default::default();
-        }
-        Ok(Outcome::Row(row) | Outcome::Removed(row)) => {
-            return (row.detail.preordered, row.detail.signal_basis, row.detail.planned_buffer) =
-                Default::default();
-        }
-        Ok(Outcome::Order(order)) => {
-            order.detail.iter_mut().for_each(|detail| _ = OrderAdditions::default().swap(detail));
-            order.detail.iter_mut().for_each(|detail| detail.tagged = TaggedOrder::default());
-            order.detail.take_if(|detail| **detail == OrderDetail::default());
-            return as_paid(&mut order.status);
-        }
-        Err(Refusal::OrderConflict { state, .. } | Refusal::OrderExists { state, .. }) => {
-            return as_paid(state);
-        }
-        Ok(_) => return,
-        Err(refusal) => refusal,
-    };
-    *refusal = match refusal {
-        Refusal::StockBlocked { lines, omitted } => {
-            Refusal::InsufficientStock { lines: std::mem::take(lines), omitted: *omitted }
-        }
-        Refusal::WriteOffBelowZero { lines, .. } => {
-            let (available, requested) =
-                lines.first().map_or((0, 0), |line| (line.available, line.requested));
-            Refusal::BelowZero { available, delta: 0_i64.saturating_sub_unsigned(requested) }
-        }
-        Refusal::RefundsMixed { remaining, .. } => Refusal::RefundExceedsPayment { remaining: *remaining },
-        // To this caller, a row of another store does not exist.
-        Refusal::OutOfScope { .. } | Refusal::Catalog(_) | Refusal::StoreSilent { .. } => {
-            Refusal::UnknownItem { rows: Vec::new(), omitted: 1 }
-        }
-        _ => return,
-    };
-}
-
-/// To a released client, the closest status to that of a committed order is that of a paid one: both await fulfillment.
-fn as_paid(status: &mut OrderStatus) {
-    if *status == OrderStatus::Committed {
-        *status = OrderStatus::Paid;
-    }
-}
-
-/// Encodes replies for a client that did not ask for details. A released command can meet a record that a newer client made, so
-/// each variant that the client cannot decode is replaced by the closest one that it can.
-#[must_use]
-pub fn encode_released_replies(mut replies: Vec<Reply>) -> Vec<u8> {
-    for reply in &mut replies {
-        downgrade_to_version_6(reply);
-        match &mut reply.result {
-            Ok(Outcome::Order(crate::OrderView { status: state, .. }))
-            | Err(Refusal::OrderConflict { state, .. } | Refusal::OrderExists { state, .. })
-                if *state == OrderStatus::Fulfilled =>
-            {
-                *state = OrderStatus::Paid;
-            }
-            Err(Refusal::TotalsChanged { order, .. }) => {
-                reply.result = Err(Refusal::OrderConflict { order: *order, state: OrderStatus::Paid });
-            }
-            Err(Refusal::HoldIsBlock { hold }) => {
-                reply.result = Err(Refusal::HoldExists { hold: *hold, state: HoldStatus::Held });
-            }
-            _ => {}
-        }
-    }
-    codec::encode_fast(&replies)
 }
 
 /// Decodes at most `MAX` replies, with or without details.

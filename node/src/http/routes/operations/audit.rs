@@ -22,7 +22,7 @@ use crate::http::routes::feed;
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 
 pub async fn audit(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let wants_progress = wants_progress(&uri)?;
+    let wants_progress = parse_query(&uri, &["progress"])?.boolean("progress")?;
     let mut running = RunningAudit::start(app);
     if wants_progress {
         return Ok(feed::stream(NDJSON, running.into_body()));
@@ -31,16 +31,6 @@ pub async fn audit(State(app): State<App>, uri: Uri) -> HandlerResult {
         if let Some(result) = running.wait().await {
             return Ok(json(200, &result?));
         }
-    }
-}
-
-/// Earlier releases ignore the query of this route, so it is validated only if it has the `progress` parameter.
-fn wants_progress(uri: &Uri) -> Result<bool, Problem> {
-    let mut names = uri.query().unwrap_or_default().split('&').filter_map(|pair| pair.split('=').next());
-    if names.any(|name| name == "progress") {
-        parse_query(uri, &["progress"])?.boolean("progress")
-    } else {
-        Ok(false)
     }
 }
 

@@ -1,12 +1,10 @@
-//! Checks that entries, records and replies survive both binary codecs, and that released programs can read them.
+//! Checks that entries, records and replies survive both binary codecs.
 
 use std::fmt::Debug;
 
 use holdfast_model::codec::{self, BorrowDecode, Encode};
 use holdfast_model::{
-    Applied, Command, Entry, MovementDetail, Outcome, Record, Refusal, Reply, decode_replies,
-    encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
-    encode_version_8_replies, encode_version_9_replies,
+    Applied, Command, Entry, MovementDetail, Outcome, Record, Reply, decode_replies, encode_replies,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -64,20 +62,13 @@ fn check_record(record: &Record) -> Result<(), Failure> {
 /// `None` if an encoding of `replies` does not decode.
 fn replies_round_trip(replies: &[Reply]) -> Option<bool> {
     let decode = |bytes: &[u8]| decode_replies::<MAX_REPLIES>(bytes).ok();
-    let (released, detailed) = (codec::encode(replies), encode_replies(replies));
-    let stripped: Vec<Reply> = codec::decode(&released).ok()?;
+    let (frozen, detailed) = (codec::encode(replies), encode_replies(replies));
+    let stripped: Vec<Reply> = codec::decode(&frozen).ok()?;
     Some(
-        codec::encode_fast(replies) == released
+        codec::encode_fast(replies) == frozen
             && decode(&detailed)? == replies
-            && decode(&released)? == stripped
-            && detailed.starts_with(&released)
-            && (detailed == released) == (stripped == replies)
-            && decode(&encode_version_9_replies(replies.to_vec()))?
-                .iter()
-                .all(|it| it.result.as_ref().err().and_then(Refusal::launch).is_none())
-            && decode(&encode_version_8_replies(replies.to_vec()))?.len() == replies.len()
-            && decode(&encode_version_7_replies(replies))?.len() == replies.len()
-            && decode(&encode_version_6_replies(replies.to_vec()))?.len() == replies.len()
-            && codec::decode::<Vec<Reply>>(&encode_released_replies(stripped)).ok()?.len() == replies.len(),
+            && decode(&frozen)? == stripped
+            && detailed.starts_with(&frozen)
+            && (detailed == frozen) == (stripped == replies),
     )
 }

@@ -1,6 +1,6 @@
 //! Checks that the feed's consumers and the SDKs can read back the JSON of every record and response.
 
-use holdfast_api::{self as api, AnswerBody, BatchOutcome};
+use holdfast_api::{self as api, BatchOutcome, ResponseBody};
 use holdfast_model::{Applied, Outcome};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -15,12 +15,12 @@ pub fn check(applied: &Applied) -> Result<(), Failure> {
         Ok(Outcome::Stocktake(stocktake)) => read_back(&api::Stocktake::from(&**stocktake)),
         Ok(Outcome::CatalogItem(item)) => read_back(&api::CatalogItem::from(&**item)),
         _ => match BatchOutcome::of(reply, false).body {
-            AnswerBody::Row(body) => read_back(&body),
-            AnswerBody::Hold(body) => read_back(&body),
-            AnswerBody::Transfer(body) => read_back(&body),
-            AnswerBody::Order(body) => read_back(&body),
-            AnswerBody::Problem(body) => read_back(&body),
-            AnswerBody::Other(body) => read_back(&body),
+            ResponseBody::Row(body) => read_back(&body),
+            ResponseBody::Hold(body) => read_back(&body),
+            ResponseBody::Transfer(body) => read_back(&body),
+            ResponseBody::Order(body) => read_back(&body),
+            ResponseBody::Problem(body) => read_back(&body),
+            ResponseBody::Other(body) => read_back(&body),
         },
     })
 }

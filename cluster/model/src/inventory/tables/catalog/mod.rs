@@ -136,8 +136,8 @@ pub struct Catalog {
     /// The launches by item, so that a line without one needs no look-up among all entries.
     launches: BTreeMap<ItemId, Launch>,
     scale_labels: Vec<ScaleLabel>,
-    /// The sums of the digests of all entries and scale-label rules, and of the kits.
-    digests: (u128, u128),
+    /// The sum of the digests of all entries and scale-label rules.
+    digest: u128,
     rowless_digest: u128,
     pub revisions: CatalogRevisions,
 }
@@ -219,7 +219,7 @@ impl Catalog {
     /// Replaces the rules, and returns what that adds to the digest.
     pub fn set_scale_labels(&mut self, rules: Vec<ScaleLabel>) -> u128 {
         let change = labels_digest(&rules).wrapping_sub(labels_digest(&self.scale_labels));
-        (self.scale_labels, self.digests.0) = (rules, self.digests.0.wrapping_add(change));
+        (self.scale_labels, self.digest) = (rules, self.digest.wrapping_add(change));
         change
     }
 
@@ -284,12 +284,11 @@ impl Catalog {
             self.aliases.entry(into.clone()).or_default().insert(ix);
         }
         self.live += u64::from(entry.name().is_some());
-        self.digests.0 = self.digests.0.wrapping_add(entry.digest());
+        self.digest = self.digest.wrapping_add(entry.digest());
         if entry.is_rowless() {
             self.rowless_digest = self.rowless_digest.wrapping_add(entry.digest());
         }
         let Some(components) = &entry.components else { return };
-        self.digests.1 = self.digests.1.wrapping_add(entry.digest());
         components
             .iter()
             .for_each(|(item, _)| _ = self.kits_with.entry(item.clone()).or_default().insert(ix));
@@ -307,12 +306,11 @@ impl Catalog {
             remove_slot(&mut self.aliases, into, ix);
         }
         self.live -= u64::from(entry.name().is_some());
-        self.digests.0 = self.digests.0.wrapping_sub(entry.digest());
+        self.digest = self.digest.wrapping_sub(entry.digest());
         if entry.is_rowless() {
             self.rowless_digest = self.rowless_digest.wrapping_sub(entry.digest());
         }
         let Some(components) = &entry.components else { return };
-        self.digests.1 = self.digests.1.wrapping_sub(entry.digest());
         for (item, _) in components.iter() {
             remove_slot(&mut self.kits_with, item, ix);
         }
@@ -329,12 +327,7 @@ impl Catalog {
 
     /// The table's contribution to the digest.
     pub fn digest(&self) -> u128 {
-        self.digests.0
-    }
-
-    /// The part of [`Self::digest`] that comes from kits.
-    pub fn kits_digest(&self) -> u128 {
-        self.digests.1
+        self.digest
     }
 
     /// The part of [`Self::digest`] that comes from kits, aliases and untracked items.
