@@ -82,7 +82,8 @@ mod tests {
         let imports = all_files().flat_map(holdfast_web::Asset::imports);
         let mut referenced: Vec<String> = imports.map(|name| format!("/dashboard/{name}")).collect();
         // The barcode decoder names a CDN as its default location, which the page overrides and the policy forbids.
-        let own = all_files().filter(|asset| !asset.name.starts_with("zxing_"));
+        // `idb` has links in its comments.
+        let own = all_files().filter(|asset| !asset.name.starts_with("zxing_") && asset.name != "idb.js");
         for content in own.filter_map(|asset| String::from_utf8(asset.body()).ok()).chain([PAGE.to_owned()]) {
             let quoted = content.split(['"', '\'']);
             referenced.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));

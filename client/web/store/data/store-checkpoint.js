@@ -44,12 +44,15 @@ export class Checkpoint {
         if (isWhole && Math.abs(Date.now() - stored?.savedAt) < LEASE_MS && !document.hasFocus()) return;
         const { status, parts, staged } = collect(isWhole);
         this.#revision = Math.random();
-        for (const [name, value] of parts) values.put(value, this.scope + name);
+        const writes = parts.map(([name, value]) => values.put(value, this.scope + name));
         const kept = !isWhole && staged[0] === this.#staged[0] ? this.#staged.length : 0;
-        if (kept === 0) values.delete(withPrefix(this.scope + STAGED));
-        for (let index = kept; index < staged.length; index++) values.put(staged[index], this.scope + STAGED + index);
+        if (kept === 0) writes.push(values.delete(withPrefix(this.scope + STAGED)));
+        for (let index = kept; index < staged.length; index++) writes.push(values.put(staged[index], this.scope + STAGED + index));
         this.#staged = [...staged];
-        values.put({ ...status, stagedLines: staged.length, revision: this.#revision, savedAt: Date.now() }, `${this.scope}status`);
+        writes.push(
+          values.put({ ...status, stagedLines: staged.length, revision: this.#revision, savedAt: Date.now() }, `${this.scope}status`),
+        );
+        return Promise.all(writes);
       });
     } catch (error) {
       // The stored revision is now behind, so the next save writes every part.

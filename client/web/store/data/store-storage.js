@@ -1,34 +1,33 @@
 // @ts-check
 // Values in the browser's IndexedDB, which all tabs of the page share. `store-copy` and `store-outbox` keep their state here.
 
+import { openDB } from "../vendor/idb.js";
 import { sleep } from "./store-connection.js";
 
-/** @typedef {"copy" | "outbox"} Table */
+/**
+ * @typedef {"copy" | "outbox"} Table
+ * @typedef {{ [Name in "get" | "getAll" | "getAllKeys" | "put" | "delete" | "clear"]: (...args: Parameters<IDBObjectStore[Name]>) =>
+ *   Promise<any> } & Pick<IDBObjectStore, "transaction">} Values An object store as `idb` wraps it.
+ */
 
 /** A browser that is still closing or erasing the database refuses to open it, so that is tried again after these pauses. */
 const REOPEN_DELAYS_MS = [50, 250, 1000];
 const TRANSIENT_ERRORS = ["AbortError", "UnknownError"];
 
-/** @type {Promise<IDBDatabase> | null} */
+/** @type {ReturnType<typeof openDB> | null} */
 let database = null;
 
-/** @returns {Promise<IDBDatabase>} */
-function connect() {
-  return new Promise((resolve, reject) => {
-    const opening = indexedDB.open("holdfast-store", 1);
-    opening.onupgradeneeded = () => ["copy", "outbox"].forEach((table) => opening.result.createObjectStore(table));
-    opening.onerror = () => reject(opening.error);
-    opening.onsuccess = () => {
-      const connection = opening.result;
-      // The browser may have erased the database too, so the listeners store again what they have in memory.
-      connection.onclose = connection.onversionchange = () => {
-        connection.close();
-        database = null;
-        document.dispatchEvent(new CustomEvent("store-storage-closed"));
-      };
-      resolve(connection);
-    };
-  });
+async function connect() {
+  // The browser may have erased the database too, so the listeners store again what they have in memory.
+  function onClosed() {
+    connection.close();
+    database = null;
+    document.dispatchEvent(new CustomEvent("store-storage-closed"));
+  }
+  /** @param {IDBDatabase} created */
+  const upgrade = (created) => ["copy", "outbox"].forEach((table) => created.createObjectStore(table));
+  const connection = await openDB("holdfast-store", 1, { upgrade, blocking: onClosed, terminated: onClosed });
+  return connection;
 }
 
 /** Transactions wait for this together, which keeps them in order. */
@@ -46,7 +45,7 @@ async function open() {
 
 /**
  * Resolves once the transaction has committed. Only the outbox waits for an fsync: the copy can be read from the cluster again.
- * @type {(table: Table, mode: IDBTransactionMode, work: (values: IDBObjectStore) => IDBRequest) => Promise<any>}
+ * @type {(table: Table, mode: IDBTransactionMode, work: (values: Values) => Promise<unknown>) => Promise<any>}
  */
 async function attempt(table, mode, work) {
   database ??= open();
@@ -55,11 +54,8 @@ async function attempt(table, mode, work) {
   try {
     connection = await used;
     const transaction = connection.transaction(table, mode, { durability: table === "outbox" ? "strict" : "relaxed" });
-    const request = work(transaction.objectStore(table));
-    return await new Promise((resolve, reject) => {
-      transaction.oncomplete = () => resolve(request.result);
-      transaction.onabort = () => reject(transaction.error);
-    });
+    const [result] = await Promise.all([work(transaction.store), transaction.done]);
+    return result;
   } catch (error) {
     if (database === used) database = null;
     connection?.close();
@@ -86,14 +82,10 @@ export const withPrefix = (prefix) => IDBKeyRange.bound(prefix, `${prefix}\uffff
  * @type {(table: Table, prefix: string) => Promise<Map<string, any>>}
  */
 export async function loadAll(table, prefix) {
-  /** @type {IDBRequest} */
-  let keys;
-  /** @type {unknown[]} */
-  const found = await transact(table, "readonly", (values) => {
-    keys = values.getAllKeys(withPrefix(prefix));
-    return values.getAll(withPrefix(prefix));
-  });
-  return new Map(found.map((value, index) => [keys.result[index].slice(prefix.length), value]));
+  const range = withPrefix(prefix);
+  /** @type {[string[], unknown[]]} */
+  const [keys, found] = await transact(table, "readonly", (values) => Promise.all([values.getAllKeys(range), values.getAll(range)]));
+  return new Map(keys.map((key, index) => [key.slice(prefix.length), found[index]]));
 }
 
 /** @type {(table: Table, key: string, value: unknown) => Promise<void>} */
@@ -106,19 +98,22 @@ export const clear = (table) => transact(table, "readwrite", (values) => values.
 export const keepOnly = (table, prefix) =>
   transact(table, "readwrite", (values) => {
     const { lower, upper } = withPrefix(prefix);
-    values.delete(IDBKeyRange.upperBound(lower, true));
-    return values.delete(IDBKeyRange.lowerBound(upper, true));
+    return Promise.all([values.delete(IDBKeyRange.upperBound(lower, true)), values.delete(IDBKeyRange.lowerBound(upper, true))]);
   });
 
 /**
- * Passes a value to `write`, whose changes are part of the transaction that read it.
- * @type {(table: Table, key: string, write: (value: any, values: IDBObjectStore) => void) => Promise<unknown>}
+ * Passes a value to `write`, whose changes are part of the transaction that read it. If `write` throws, none of them is stored.
+ * @type {(table: Table, key: string, write: (value: any, values: Values) => Promise<unknown> | undefined) => Promise<any>}
  */
 export const readThenWrite = (table, key, write) =>
-  transact(table, "readwrite", (values) => {
-    const reading = values.get(key);
-    reading.onsuccess = () => write(reading.result, values);
-    return reading;
+  transact(table, "readwrite", async (values) => {
+    const value = await values.get(key);
+    try {
+      return write(value, values);
+    } catch (error) {
+      values.transaction.abort();
+      throw error;
+    }
   });
 
 /**
@@ -129,8 +124,8 @@ export const readThenWrite = (table, key, write) =>
  * @param {(value: T | undefined) => T} change
  * @returns {Promise<T>}
  */
-export async function update(table, key, change) {
-  let result;
-  await readThenWrite(table, key, (value, values) => values.put((result = change(value)), key));
-  return /** @type {T} */ (result);
-}
+export const update = (table, key, change) =>
+  readThenWrite(table, key, (value, values) => {
+    const result = change(value);
+    return values.put(result, key).then(() => result);
+  });
