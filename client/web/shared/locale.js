@@ -45,16 +45,19 @@ const locale = preferred.find((tag) => tag.language === language && tag.region)?
 /** Somebody whose own language is not in the catalogue still reads and types numbers in their own way. */
 const numberLocale = preferred.length > 0 && !isLanguage(preferred[0].language) && !storedChoice() ? preferred[0].baseName : locale;
 
-const sample = new Intl.NumberFormat(numberLocale, { numberingSystem: "latn" }).formatToParts(12_500.5);
+/** Spanish would otherwise leave four digits ungrouped. */
+const NUMBER = new Intl.NumberFormat(numberLocale, { numberingSystem: "latn", useGrouping: "always" });
+const PLURAL = new Intl.PluralRules(locale);
 /** @param {string} type */
-const separator = (type) => sample.find((part) => part.type === type)?.value;
+const separator = (type) => NUMBER.formatToParts(12_500.5).find((part) => part.type === type)?.value;
 
 export const decimalSeparator = separator("decimal") ?? ".";
-/** "Latin America" covers both conventions, so only a space is safe there. */
-const groupSeparator = (numberLocale !== "es-419" && separator("group")) || "\u202f";
 
-/** @param {string} digits */
-const grouped = (digits) => digits.replace(/\B(?=(\d{3})+$)/g, groupSeparator);
+/** @param {string} digits "Latin America" covers both conventions, so only a space is safe there. */
+function grouped(digits) {
+  const text = NUMBER.format(Number(digits));
+  return numberLocale === "es-419" ? text.replaceAll(",", "\u202f") : text;
+}
 
 /**
  * Formats an integer whose last `decimals` digits are the fraction: 1250 with 3 decimals is "1,250" in Brazil.
@@ -135,7 +138,7 @@ export const monthName = (date) => new Date(date).toLocaleDateString(locale, { m
 export function messages(catalogue) {
   /** @type {(wording: Wording, values?: Record<string, any>) => string} */
   function format(wording, values = {}) {
-    const template = typeof wording === "string" ? wording : wording[Math.abs(values.count) === 1 ? "one" : "other"];
+    const template = typeof wording === "string" ? wording : wording[PLURAL.select(values.count) === "one" ? "one" : "other"];
     return template.replace(/\{(\w+)\}/g, (_, name) => (typeof values[name] === "number" ? number(values[name]) : values[name]));
   }
   return /** @type {any} */ (

@@ -29,6 +29,34 @@ for (const [preferred, chosen, shown, expected] of [
   });
 }
 
+test("digits are grouped as the region groups them, and are read back", async () => {
+  for (const [preferred, value, shown] of [
+    ["es-ES", 1000, "1.000"],
+    ["en-IN", 1_250_000, "12,50,000"],
+  ]) {
+    prefer([preferred]);
+    const { number, parseNumber } = await import(`../shared/locale.js?${preferred}`);
+    assert.equal(number(value), shown);
+    assert.equal(parseNumber(shown), value);
+  }
+});
+
+test("the singular follows the rule of the language and region", async () => {
+  const wording = { one: "one", other: "other" };
+  for (const [preferred, ofZero] of [
+    ["en-US", "other"],
+    ["es-MX", "other"],
+    ["pt-PT", "other"],
+    ["pt-BR", "one"],
+  ]) {
+    prefer([preferred]);
+    const { messages } = await import(`../shared/locale.js?${preferred}`);
+    const { items } = messages({ items: { en: wording, es: wording, pt: wording } });
+    const forms = [0, 1, -1, 2, 1_000_000].map((count) => items({ count }));
+    assert.deepEqual(forms, [ofZero, "one", "one", "other", "other"], preferred);
+  }
+});
+
 test("a scan replaces a suggested quantity and adds to a keyed one", () => {
   assert.equal(totalOf(withPack(suggested(30), 12)), 12);
   assert.equal(totalOf([12, 12].reduce(withPack, withCount(NOTHING, 14))), 38);

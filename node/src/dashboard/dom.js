@@ -44,6 +44,7 @@ export function failure(error) {
 }
 
 const WHOLE = new Intl.NumberFormat("en");
+const PLURAL = new Intl.PluralRules("en");
 
 /** A number in full. */
 export const number = (value) => WHOLE.format(value).replace("-", "−");
@@ -83,4 +84,4 @@ export function clock(at) {
 }
 
 /** One, or many. */
-export const count = (value, one, many) => `${number(value)} ${value === 1 ? one : many}`;
+export const count = (value, one, many) => `${number(value)} ${PLURAL.select(value) === "one" ? one : many}`;
