@@ -24,7 +24,7 @@ test("a note of 31 December is December's in the browser's time zone, and today 
 
 test("a dated receipt dates the loss of its rest too", () => {
   const lines = ["T-1", "T-2"].map((transferId) => ({ transferId, status: "SHIPPED", inTransit: 5 }));
-  const commands = receipt({ lines }, 3, { closesRest: true, occurredAt: "then", closedAt: "then" });
+  const commands = receipt({ lines }, 3, { closesRest: true, occurredAt: "then" });
   assert.deepEqual(
     commands.map(({ op, occurredAt }) => `${op} ${occurredAt}`),
     ["receiveTransfer then", "closeTransfer then", "closeTransfer then"],

@@ -27,10 +27,10 @@ test("a write replaces only the caller's last unsent write in its slot", () => {
 });
 
 test("a pick that replaces another keeps the earlier one's conditions", () => {
-  /** @type {(qty: number, ifPicked: number, ifHoldId: string) => Entry} */
-  const pick = (qty, ifPicked, ifHoldId) =>
-    entry("p", { slot: "order", body: { atomic: true, commands: [{ op: "pickOrder", ifHoldId, lines: [{ qty, ifPicked }] }] } });
-  assert.deepEqual(appended([pick(1, 0, "H-1")], pick(2, 1, "H-2"), isOwn), [pick(2, 0, "H-1")]);
+  /** @type {(qty: number, ifPicked: number) => Entry} */
+  const pick = (qty, ifPicked) =>
+    entry("p", { slot: "order", body: { atomic: true, commands: [{ op: "pickOrder", lines: [{ qty, ifPicked }] }] } });
+  assert.deepEqual(appended([pick(1, 0)], pick(2, 1), isOwn), [pick(2, 0)]);
 });
 
 test("the caller's oldest write that is not refused is sent next, alone", () => {

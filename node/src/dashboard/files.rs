@@ -23,7 +23,6 @@ static PANELS: &[Asset] = assets!("operator":
     "operator-enrolment.js",
     "operator-health.js",
     "operator-heartbeats.js",
-    "operator-moved.js",
     "operator-movements.js",
     "operator-off-sale.js",
     "operator-paging.js",

@@ -8,7 +8,6 @@ import { startLists } from "./lists.js";
 import { text } from "../../../client/web/shared/messages/messages-session.js";
 import { startHealth } from "./operator/operator-health.js";
 import { startHeartbeats } from "./operator/operator-heartbeats.js";
-import { startMovedNote } from "./operator/operator-moved.js";
 import { startRow } from "./row.js";
 import { startSession } from "./session.js";
 import { eraseCopies } from "../../../client/web/store/data/store-copy.js";
@@ -63,7 +62,6 @@ function startClusterView(known) {
   });
   delete document.body.dataset.starting;
   startRow();
-  startMovedNote();
   startLists();
   startHealth();
   startHeartbeats();

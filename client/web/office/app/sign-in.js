@@ -91,8 +91,7 @@ async function learnViewer() {
   const identity = await request("/whoami");
   recordActor(identity.name);
   if (identity.roles.length === 0 && !identity.limitedRoles?.includes("floor")) throw new InputError(text.noReadRole());
-  const { modelVersion } = await request("/cluster");
-  Object.assign(viewer, identity, { modelVersion, displayName: credential()?.name ?? identity.name });
+  Object.assign(viewer, identity, { displayName: credential()?.name ?? identity.name });
 }
 
 async function startWithProvider() {

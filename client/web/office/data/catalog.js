@@ -8,7 +8,6 @@ import { isMeasure } from "../../shared/store-measures.js";
 import { RequestError } from "../../shared/transport.js";
 import { PAGE_SIZE, at, find, request } from "./client.js";
 import { listOf } from "./sources.js";
-import { hasVersion9 } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
@@ -63,8 +62,7 @@ export const signed = (qty, item) => `${qty > 0 ? "+" : ""}${amount(qty, item)}`
 export const attributesOf = ({ attributes }) => Object.entries(attributes ?? {}).map(([name, value]) => `${name}=${value}`);
 
 /** @type {() => Promise<string[]>} */
-export const categoryNames = async () =>
-  hasVersion9() ? (await request("/categories")).categories.map((/** @type {{ name: string }} */ { name }) => name) : [];
+export const categoryNames = async () => (await request("/categories")).categories.map((/** @type {{ name: string }} */ { name }) => name);
 
 /**
  * The item that a barcode or an id names, and the units of one scan. An item with rows is found even if it has no entry.
@@ -82,9 +80,8 @@ export async function identify(typed) {
   return null;
 }
 
-/** @type {(typed: string) => import("./sources.js").Source<CatalogItem>} A released node finds only the starts of a name's words. */
-export const itemsContaining = (typed) =>
-  listOf("/catalog", "items", hasVersion9() ? { contains: typed.trim(), uncataloged: true } : { q: typed });
+/** @type {(typed: string) => import("./sources.js").Source<CatalogItem>} */
+export const itemsContaining = (typed) => listOf("/catalog", "items", { contains: typed.trim(), uncataloged: true });
 
 /** @param {unknown} error The cluster refuses a text that is too long to be in any record. */
 export function noMatches(error) {

@@ -72,7 +72,7 @@ export const write = async (key, method, path, body) =>
   (await openAsViewer(`/api${path}`, { method, body, headers: { "idempotency-key": key } })).json().catch(unreachable);
 
 /**
- * The condition that a transfer or a stocktake is as it was read. Below model version 9 they have no version, and nothing is sent.
+ * The condition that a transfer or a stocktake is as it was read.
  * @type {(record: { version?: number | null }) => { ifVersion?: number }}
  */
 export const ifVersionOf = ({ version }) => ({ ifVersion: version ?? undefined });

@@ -1,24 +1,15 @@
 // @ts-check
 // The one definition of low stock, for the home page's figure and for the lists.
 
-import { text } from "../messages/messages-office-home.js";
 import { at } from "./client.js";
 import { listOf, readAll } from "./sources.js";
-import { allStores } from "./stores.js";
-import { hasVersion10 } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").Row} Row */
 
 /** One page of the list asks at most this many stores. */
 const STORES_PER_PAGE = 25;
 
-/** A row without a low-stock level is low once it is sold out. Below model version 10, only the rows with a level can be listed. */
-export const lowStockFilter = () => (hasVersion10() ? { lowOrSoldOut: true } : { lowStock: true });
-
-export const lowStockTitle = () => (hasVersion10() ? text.lowOrSoldOut() : text.lowStock());
-
 async function storesWithLowStock() {
-  if (!hasVersion10()) return allStores();
   /** @type {import("../../shared/api-types.d.ts").StockedStore[]} */
   const stores = await readAll(listOf("/inventory", "stores", { withLowOrSoldOut: true }), Infinity);
   return stores.filter(({ lowOrSoldOut }) => lowOrSoldOut).map(({ storeId }) => storeId);
@@ -34,11 +25,10 @@ export async function lowStockRows(store) {
     /** @type {Row[]} */
     const records = [];
     while (position < end && records.length < limit) {
-      const page = await listOf(
-        at`/inventory/${stores[position]}/items`,
-        "rows",
-        lowStockFilter(),
-      )(after ?? undefined, limit - records.length);
+      const page = await listOf(at`/inventory/${stores[position]}/items`, "rows", { lowOrSoldOut: true })(
+        after ?? undefined,
+        limit - records.length,
+      );
       records.push(...page.records);
       after = page.next;
       if (after === null) position++;

@@ -4,7 +4,7 @@
 import { describe } from "../../shared/movement-labels.js";
 import { noMatches } from "./catalog.js";
 import { listOf } from "./sources.js";
-import { hasVersion10, viewer } from "./viewer.js";
+import { viewer } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").Movement} Movement */
 
@@ -12,20 +12,13 @@ import { hasVersion10, viewer } from "./viewer.js";
 const MAX_MOVEMENTS = 1000;
 
 /**
- * The filter of `GET /movements` for a typed number. Below model version 10, a node may know only exact references.
- * @param {string | null} typed
- */
-export const numberFilter = (typed) => (hasVersion10() ? { documentNumber: typed } : { reference: typed });
-
-/**
  * The latest movement of each document with the number, newest first. Stores may use the same number for different documents.
  * @param {string} typed
  * @returns {Promise<Movement[]>}
  */
 export async function numberedDocuments(typed) {
-  const spellings = new Set(hasVersion10() ? [typed] : [typed, typed.toUpperCase()]);
-  const sources = (viewer.stores ?? [null]).flatMap((storeId) =>
-    [...spellings].map((number) => listOf("/movements", "movements", { storeId, ...numberFilter(number) }, "before")),
+  const sources = (viewer.stores ?? [null]).map((storeId) =>
+    listOf("/movements", "movements", { storeId, documentNumber: typed }, "before"),
   );
   const pages = await Promise.all(sources.map((source) => source(undefined, MAX_MOVEMENTS).catch(noMatches)));
   const movements = /** @type {Movement[]} */ (pages.flatMap(({ records }) => records)).filter(({ itemId, orderId }) => itemId && !orderId);

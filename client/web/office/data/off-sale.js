@@ -3,7 +3,7 @@
 
 import { request } from "./client.js";
 import { recordOf, rememberStores } from "./stores.js";
-import { hasVersion9, sees } from "./viewer.js";
+import { sees } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").TradingState} TradingState */
 
@@ -14,7 +14,6 @@ let notOpen = new Map();
 
 /** @param {AbortSignal} signal A late response must not replace that of a newer screen. */
 export async function loadOffSale(signal) {
-  if (!hasVersion9()) return;
   /** @type {import("../../shared/api-types.d.ts").OffSale} */
   const { itemIds, stores } = await request("/off-sale");
   if (signal.aborted) return;

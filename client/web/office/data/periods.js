@@ -24,15 +24,13 @@ export function isReportable(today, from, to) {
 }
 
 /**
- * Takes opening stock out of `corrected`, and cancelled transfers out of `transferredIn`. An older node reports neither.
+ * Takes opening stock out of `corrected`, and cancelled transfers out of `transferredIn`.
  * @param {Figures} figures
  */
-export const separated = ({ openingStock = 0, transferCancelled = 0, ...figures }) => ({
+export const separated = (figures) => ({
   ...figures,
-  openingStock,
-  transferCancelled,
-  otherCorrections: figures.corrected - openingStock,
-  arrived: figures.transferredIn - transferCancelled,
+  otherCorrections: figures.corrected - figures.openingStock,
+  arrived: figures.transferredIn - figures.transferCancelled,
 });
 
 /** The lines between the opening and the closing value of the stores, in the order of a statement. */

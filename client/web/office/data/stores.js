@@ -3,7 +3,7 @@
 
 import { PAGE_SIZE } from "./client.js";
 import { listOf, readAll } from "./sources.js";
-import { hasVersion9, viewer } from "./viewer.js";
+import { viewer } from "./viewer.js";
 
 /** @typedef {import("../../shared/api-types.d.ts").StockedStore} StockedStore */
 /** @typedef {Pick<StockedStore, "storeId" | "name" | "tradingState">} StoreRecord */
@@ -33,7 +33,7 @@ const rememberPage = ({ stores }) => rememberStores(stores);
 /** @type {import("./sources.js").Source<StockedStore>} */
 export const storeList = listOf("/inventory", "stores", {}, "after", rememberPage);
 
-/** The ids of all the chain's stores, including those outside the viewer's scope. It needs model version 9. */
+/** The ids of all the chain's stores, including those outside the viewer's scope. */
 export async function chainStores() {
   /** @type {StoreRecord[]} */
   const stores = await readAll(listOf("/store-directory", "stores", {}, "after", rememberPage), Infinity);
@@ -46,7 +46,7 @@ export const forgetStoreNames = () => void (hasDirectory = false);
 
 /** Names rarely change, so a tab reads them all only once. */
 export async function loadStoreNames() {
-  if (hasVersion9() && !hasDirectory) await chainStores();
+  if (!hasDirectory) await chainStores();
 }
 
 /** The ids of all the viewer's stores if they fit on one page, and otherwise null. */

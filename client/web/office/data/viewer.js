@@ -1,8 +1,8 @@
 // @ts-check
 // Who is signed in, and which actions to offer them. This only hides buttons: the cluster authorizes every request.
 
-/** @type {import("../../shared/api-types.d.ts").WhoAmI & { displayName: string | null, modelVersion: number }} */
-export const viewer = { name: null, roles: [], stores: null, displayName: null, modelVersion: 0 };
+/** @type {import("../../shared/api-types.d.ts").WhoAmI & { displayName: string | null }} */
+export const viewer = { name: null, roles: [], stores: null, displayName: null };
 
 /** The server's settings. */
 export const settings = { hasProvider: false, keyFile: "", nodeUrl: "", maxUploadMib: 0, jobTimeoutSeconds: 0, maxDownloadRows: 0 };
@@ -15,17 +15,8 @@ export const sees = (store) => store === undefined || viewer.stores === null || 
 
 export const seesChain = () => viewer.stores === null;
 
-/** Conditions, merges, units, requested refunds and undo need it. */
-export const hasVersion8 = () => viewer.modelVersion >= 8;
-
-/** Held refunds, won disputes, store records, stop-sales, transfer requests and costs need it. */
-export const hasVersion9 = () => viewer.modelVersion >= 9;
-
-/** Payments are checked for their goods from it on. Launches, refunds that were paid already, and the record of a dismissal, need it. */
-export const hasVersion10 = () => viewer.modelVersion >= 10;
-
 /** The cluster sends no costs to a limited role, so the pages leave out their columns and what they say about missing ones. */
-export const seesCosts = () => hasVersion9() && (has("stock") || !viewer.limitedRoles?.length);
+export const seesCosts = () => has("stock") || !viewer.limitedRoles?.length;
 
 export const may = {
   /** @type {(store?: string) => boolean} */

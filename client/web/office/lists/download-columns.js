@@ -4,7 +4,7 @@
 
 import { LABEL_RULES, kindsWithFactor } from "../../shared/movement-labels.js";
 import { reasonText, standardReasons } from "../../shared/store-reasons.js";
-import { hasVersion9, seesCosts } from "../data/viewer.js";
+import { seesCosts } from "../data/viewer.js";
 import { text as catalog } from "../messages/messages-office-catalog.js";
 import { text as goods } from "../messages/messages-office-goods.js";
 import { itemFigures, text as insight } from "../messages/messages-office-insight.js";
@@ -37,22 +37,17 @@ const itemColumns = () => [plain(text.itemId(), "itemId"), plain(text.name(), "i
 const costColumns = (title, field, currencyTitle = `${title}: ${text.currency()}`) =>
   seesCosts() ? [money(title, field), plain(currencyTitle, `${field}.currency`)] : [];
 
-export function catalogColumns() {
-  const details = [
-    plain(text.category(), "category"),
-    plain(text.supplier(), "supplier"),
-    plain(catalog.attributes(), "attributeList"),
-    ...costColumns(catalog.cost(), "cost", text.currency()),
-    plain(text.saleStopped(), "stopSale.reason"),
-  ];
-  return [
-    plain(text.itemId(), "itemId"),
-    plain(text.name(), "name"),
-    plain(text.unit(), "unit.name"),
-    plain(catalog.barcodes(), "barcodes"),
-    ...(hasVersion9() ? details : []),
-  ];
-}
+export const catalogColumns = () => [
+  plain(text.itemId(), "itemId"),
+  plain(text.name(), "name"),
+  plain(text.unit(), "unit.name"),
+  plain(catalog.barcodes(), "barcodes"),
+  plain(text.category(), "category"),
+  plain(text.supplier(), "supplier"),
+  plain(catalog.attributes(), "attributeList"),
+  ...costColumns(catalog.cost(), "cost", text.currency()),
+  plain(text.saleStopped(), "stopSale.reason"),
+];
 
 export const stockColumns = () => [
   plain(text.store(), "storeId"),

@@ -29,7 +29,6 @@ const SHORT_LIST_ROWS = 10;
  * @property {(records: T[]) => Promise<unknown>} [prepare] Reads whatever else the columns show.
  * @property {import("../../shared/components.js").Child[]} [filters] The screen's own fields. The first is always in view.
  * @property {HTMLElement[]} [actions] Buttons for the ticked rows, which stay in view while the list scrolls.
- * @property {number} [sort] The order until the viewer chooses another.
  * @property {string} [empty] What to say without records.
  * @property {string} [about] Explains the list.
  * @property {boolean} [isPlain] Leaves out search and sorting, as for an excerpt of another list.
@@ -102,20 +101,19 @@ export async function listCard(list) {
 
   async function extend() {
     const wanted = criteria;
-    const sort = wanted.sort || (list.sort ?? 0);
     /** @param {number} count */
     function onProgress(count) {
       if (wanted !== criteria || location.pathname !== path) throw new Error(text.readingStopped());
       if (card.hasAttribute("aria-busy")) say(text.readingRows({ count }));
     }
-    const current = selection ?? (await select(list, { ...wanted, sort }, onProgress));
+    const current = selection ?? (await select(list, wanted, onProgress));
     const page = await current.next(pageSize);
     await list.prepare?.(page.records);
     if (wanted !== criteria) return;
     if (!selection) body.replaceChildren();
     selection = current;
     body.append(...page.records.map(rowOf));
-    head.mark(current.warning ? 0 : sort);
+    head.mark(current.warning ? 0 : wanted.sort);
     summarise(page, current.warning);
     card.dispatchEvent(new Event("list-change"));
   }

@@ -2,10 +2,7 @@
 // The cluster's lists that grow with the chain: how each is searched, limited to some days, and downloaded.
 
 import { matchPath } from "../../shared/navigation.js";
-
-import { numberFilter } from "../data/numbered-documents.js";
 import { chained, listOf } from "../data/sources.js";
-import { hasVersion9 } from "../data/viewer.js";
 import { text } from "../messages/messages-office-lists.js";
 import { catalogColumns, itemReportColumns, movementColumns, orderColumns, stockColumns, transferColumns } from "./download-columns.js";
 import { periodOf } from "./list-criteria.js";
@@ -36,11 +33,8 @@ const ROUTES = [
 ];
 
 /** @type {(source: { endpoints?: Endpoint[] }) => ListRoute | undefined} */
-export function routeOf({ endpoints }) {
-  const route = endpoints && ROUTES.find(({ pattern }) => endpoints.every(({ path }) => matchPath(pattern, path)));
-  // Below model version 9 a node may be of a release that cannot search.
-  return route?.searches && !hasVersion9() ? { ...route, searches: undefined, dates: undefined } : route;
-}
+export const routeOf = ({ endpoints }) =>
+  endpoints && ROUTES.find(({ pattern }) => endpoints.every(({ path }) => matchPath(pattern, path)));
 
 /**
  * The sequence before which the list's records were booked before `time`. The ledger is in the order of booking, so this bisects it.
@@ -82,8 +76,8 @@ async function filtersFor(route, endpoint, criteria) {
  */
 async function knownNumber({ path, member, filters, direction }, typed) {
   if (!typed || filters.reference || filters.documentNumber) return false;
-  const found = await listOf(path, member, { ...filters, ...numberFilter(typed) }, direction)(undefined, 1).catch(() => null);
-  return Boolean(found?.records.length) && numberFilter(typed);
+  const found = await listOf(path, member, { ...filters, documentNumber: typed }, direction)(undefined, 1).catch(() => null);
+  return Boolean(found?.records.length) && { documentNumber: typed };
 }
 
 /**

@@ -5,7 +5,6 @@ import { messages } from "../../shared/locale.js";
 
 export const text = messages({
   catalog: { en: "Catalog", es: "Catálogo", pt: "Catálogo" },
-  nameContains: { en: "Search by name", es: "Buscar por nombre", pt: "Buscar por nome" },
   noItems: { en: "No items.", es: "No hay artículos.", pt: "Não há itens." },
   barcode: { en: "Barcode", es: "Código de barras", pt: "Código de barras" },
   barcodes: { en: "Barcodes", es: "Códigos de barras", pt: "Códigos de barras" },

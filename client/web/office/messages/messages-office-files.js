@@ -320,11 +320,6 @@ export const text = messages({
     es: "Esto revierte los cambios de stock, de ajustes y del catálogo. Se conservan las ventas y ediciones posteriores.",
     pt: "Isto reverte as alterações de estoque, de configurações e do catálogo. As vendas e edições posteriores são mantidas.",
   },
-  undoOfStockOnly: {
-    en: "This takes back the changes of stock. Later sales are kept, and so are changes of the catalog.",
-    es: "Esto revierte los cambios de stock. Se conservan las ventas posteriores y los cambios del catálogo.",
-    pt: "Isto reverte as alterações de estoque. As vendas posteriores e as alterações do catálogo são mantidas.",
-  },
   settings: { en: "Settings", es: "Ajustes", pt: "Configurações" },
   setting: { en: "Field", es: "Dato", pt: "Campo" },
   yes: { en: "Yes", es: "Sí", pt: "Sim" },

@@ -12,13 +12,11 @@ export const text = messages({
   tooLarge: { en: "Too much to add up here", es: "Demasiado para sumarlo aquí", pt: "Demais para somar aqui" },
   unreadable: { en: "Could not be read", es: "No se pudo leer", pt: "Não foi possível ler" },
   stillAdding: { en: "Still being added up", es: "Aún se está sumando", pt: "Ainda está sendo somado" },
-  needsUpgrade: { en: "Needs a newer server", es: "Requiere un servidor más reciente", pt: "Exige um servidor mais recente" },
   fourWeeks: { en: "In the last 4 weeks", es: "En las últimas 4 semanas", pt: "Nas últimas 4 semanas" },
   knownSince: { en: "Known since {time}", es: "Con datos desde {time}", pt: "Com dados desde {time}" },
   lowStock: { en: "Low stock", es: "Stock bajo", pt: "Estoque baixo" },
   lowOrSoldOut: { en: "Low or sold out", es: "Bajo o agotado", pt: "Baixo ou esgotado" },
   lowInAStore: { en: "Low or sold out in a store", es: "Bajo o agotado en una tienda", pt: "Baixo ou esgotado em uma loja" },
-  atLevel: { en: "At their low-stock level", es: "En su nivel de stock bajo", pt: "No nível de estoque baixo" },
   lowAbout: {
     en: "To see an item here before it sells out, open it and set its low-stock level under Levels.",
     es: "Para ver aquí un artículo antes de que se agote, ábralo y fije su nivel de stock bajo en Niveles.",

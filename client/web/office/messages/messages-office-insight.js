@@ -23,7 +23,6 @@ export const text = messages({
   moved: { en: "Moved", es: "Movidas", pt: "Movidas" },
   counts: { en: "Counts", es: "Conteos", pt: "Contagens" },
   exactCounts: { en: "Exact counts", es: "Conteos exactos", pt: "Contagens exatas" },
-  lostUnits: { en: "Units lost", es: "Unidades perdidas", pt: "Unidades perdidas" },
   byStore: { en: "By store", es: "Por tienda", pt: "Por loja" },
   byDay: { en: "By day", es: "Por día", pt: "Por dia" },
   day: { en: "Day", es: "Día", pt: "Dia" },
@@ -117,17 +116,6 @@ export const text = messages({
   soldPerDay: { en: "Sold per day", es: "Ventas por día", pt: "Vendas por dia" },
   daysOfCover: { en: "Days left", es: "Días de stock", pt: "Dias de estoque" },
   expectedOn: { en: "Expected on", es: "Fecha prevista", pt: "Data prevista" },
-  shipsTransfers: {
-    en: { one: "{count} transfer leaves its store's stock now.", other: "{count} transfers leave their stores' stock now." },
-    es: {
-      one: "{count} transferencia sale ahora del stock de su tienda.",
-      other: "{count} transferencias salen ahora del stock de sus tiendas.",
-    },
-    pt: {
-      one: "{count} transferência sai agora do estoque da sua loja.",
-      other: "{count} transferências saem agora do estoque das suas lojas.",
-    },
-  },
   announcesDeliveries: {
     en: {
       one: "{count} delivery will be expected. Holdfast does not order it from the supplier.",

@@ -58,11 +58,6 @@ export const text = messages({
     es: "Ningún artículo con costo tuvo existencias ni movimientos en estos días. Elija otro mes.",
     pt: "Nenhum item com custo teve estoque nem movimentos nestes dias. Escolha outro mês.",
   },
-  needsUpgrade: {
-    en: "Until the system's upgrade is finished, earlier costs are not kept, and a new cost also changes past months.",
-    es: "Hasta que termine la actualización del sistema no se guardan los costos anteriores, y un costo nuevo cambia también los meses pasados.",
-    pt: "Até a atualização do sistema terminar, os custos anteriores não são guardados, e um custo novo altera também os meses passados.",
-  },
   noCosts: {
     en: "This report shows costs, which your role may not see.",
     es: "Este informe muestra costos, que su rol no puede ver.",

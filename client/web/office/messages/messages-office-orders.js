@@ -10,11 +10,6 @@ export const text = messages({
   customer: { en: "Customer id", es: "ID de cliente", pt: "ID do cliente" },
   paymentDue: { en: "Payment due", es: "Pago pendiente", pt: "Pagamento pendente" },
   andMore: { en: "and {count} more", es: "y {count} más", pt: "e mais {count}" },
-  listIsRecent: {
-    en: "Finished orders stay until they are archived.",
-    es: "Los pedidos terminados permanecen hasta que se archivan.",
-    pt: "Os pedidos concluídos ficam até serem arquivados.",
-  },
   awaitingOnlinePayment: {
     en: "Awaiting online payment",
     es: "Esperan pago en línea",
@@ -120,11 +115,6 @@ export const text = messages({
     es: "Otras tiendas comparten este pedido, así que solo la oficina central puede indicar importes o cambiarlo entero.",
     pt: "Outras lojas compartilham este pedido, então só a matriz pode informar valores ou alterá-lo por inteiro.",
   },
-  confirmWithoutAmount: {
-    en: "Nothing was cancelled, because other stores share this order. Confirm again to cancel without an amount.",
-    es: "No se canceló nada, porque otras tiendas comparten este pedido. Confirme de nuevo para cancelar sin importe.",
-    pt: "Nada foi cancelado, porque outras lojas compartilham este pedido. Confirme de novo para cancelar sem valor.",
-  },
   earlierRefundUnpriced: {
     en: "You cannot enter an amount until that of an earlier refund is recorded.",
     es: "No puede indicar un importe hasta que se registre el de un reembolso anterior.",
@@ -134,11 +124,6 @@ export const text = messages({
     en: "Unless all the money goes back, this refund is held until it is released with its amount.",
     es: "Salvo que se devuelva todo el dinero, este reembolso queda retenido hasta que se libere con su importe.",
     pt: "A menos que todo o dinheiro seja devolvido, este reembolso fica retido até ser liberado com o seu valor.",
-  },
-  refundWillBeUnpriced: {
-    en: "Unless all the money goes back, this refund becomes due without an amount, and later ones wait until it is paid out.",
-    es: "Salvo que se devuelva todo el dinero, este reembolso queda pendiente sin importe, y los siguientes esperan a que se pague.",
-    pt: "A menos que todo o dinheiro seja devolvido, este reembolso fica pendente sem valor, e os próximos esperam até ele ser pago.",
   },
   unpricedRefundDue: {
     en: "A refund without an amount is now due.",

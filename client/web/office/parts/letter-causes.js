@@ -5,7 +5,7 @@ import { isReadable } from "../../shared/errors.js";
 import { causes, receiptNotices, remedies } from "../messages/messages-office-causes.js";
 import { inEnglish } from "./english.js";
 
-/** The notices that the setting `receiptNotices` turns off. A count of the item closes them. */
+/** Stored notices about doubtful receipts. A count of the item closes them. */
 export const RECEIPT_NOTICES = new Set([
   "possible_double_receipt",
   "counted_before_receipt",

@@ -11,7 +11,6 @@ import { PAGE_SIZE, at } from "../data/client.js";
 import { numberedDocuments } from "../data/numbered-documents.js";
 import { listOf } from "../data/sources.js";
 import { allStores, folded, storeName } from "../data/stores.js";
-import { hasVersion9 } from "../data/viewer.js";
 import { listCard } from "../lists/list-card.js";
 import { text as lists } from "../messages/messages-office-lists.js";
 import { text as orderText } from "../messages/messages-office-orders.js";
@@ -62,7 +61,7 @@ async function lookUpAndScan(typed, fields, sourceOf, limit) {
   const read = (filters) => sourceOf(filters)(undefined, limit).catch(noMatches);
   const spellings = [...new Set([typed, typed.toUpperCase()])];
   const [scanned, ...pages] = await Promise.all([
-    hasVersion9() ? read({ contains: typed, order: "newest" }) : { records: [], next: null },
+    read({ contains: typed, order: "newest" }),
     ...fields.flatMap((name) => spellings.map((value) => read({ [name]: value }))),
   ]);
   const exact = pages.flatMap(({ records }) => records);

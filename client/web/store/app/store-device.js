@@ -2,7 +2,7 @@
 // What the page shows about the device itself: who is using it, its conflicts, and whether its storage is safe.
 
 import { h, s } from "../../shared/elements.js";
-import { isStreamed, redraw } from "../data/store-copy.js";
+import { redraw } from "../data/store-copy.js";
 import { conflicts } from "../data/store-outbox.js";
 import { SHIFT_HOURS, staffName, startShift } from "../data/store-staff.js";
 import { text } from "../messages/messages-device.js";
@@ -22,12 +22,11 @@ function askForName() {
   openSheet({ title: text.whoIsWorking(), subject: text.thisDevice(), submit: text.save(), form });
 }
 
-/** The header's button for the staff name. A cluster below model version 8 does not record one. */
+/** The header's button for the staff name. */
 export function staffButton() {
   const [element, name] = [button("", askForName, { class: "s-staff", id: "store-staff" }), userText("")];
   element.append(s("svg", { class: "s-icon", viewBox: "0 0 24 24", "aria-hidden": "true" }, s("path", { d: PERSON })), name);
   function update() {
-    element.hidden = !isStreamed();
     name.textContent = staffName() || text.name();
     element.setAttribute("aria-label", `${text.yourName()} ${staffName()}`.trim());
   }

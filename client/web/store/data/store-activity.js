@@ -1,20 +1,13 @@
 // @ts-check
 // The store's latest movements, for the activity screen.
 
-import { list, recover } from "./store-api.js";
+import { list } from "./store-api.js";
 import { observeTime } from "./store-clock.js";
-import { request } from "./store-connection.js";
-import { copy, isStreamed } from "./store-copy.js";
+import { copy } from "./store-copy.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
 
 const KEPT_MOVEMENTS = 100;
-/**
- * Below model version 8 the ledger is only read forwards, so its end is searched in windows of these sizes until there are enough
- * movements.
- */
-const BACKLOG_WINDOWS = [200, 5000, 50_000];
-const ENOUGH_BACKLOG = 20;
 
 /** @type {Movement[]} Newest first. */
 let recent = [];
@@ -44,18 +37,6 @@ export function forgetMovements() {
 export async function readBacklog() {
   if (hasBacklog) return;
   const newest = { storeId: copy.store, before: String(Number.MAX_SAFE_INTEGER) };
-  if (isStreamed()) remember((await list("/movements", "movements", newest, KEPT_MOVEMENTS, "before")).items);
-  else await searchLedgerEnd();
+  remember((await list("/movements", "movements", newest, KEPT_MOVEMENTS, "before")).items);
   hasBacklog = true;
-}
-
-async function searchLedgerEnd() {
-  const { appliedSeq } = await request("/cluster");
-  for (const size of BACKLOG_WINDOWS) {
-    const after = Math.max(0, appliedSeq - size);
-    const found = await list("/movements", "movements", { storeId: copy.store, after: String(after) }, size).catch(recover([410], null));
-    if (found === null) break;
-    remember(found.items);
-    if (after === 0 || found.items.length >= ENOUGH_BACKLOG) break;
-  }
 }

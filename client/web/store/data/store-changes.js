@@ -3,18 +3,7 @@
 
 import { markGap, remember } from "./store-activity.js";
 import { nodeTimeMs } from "./store-clock.js";
-import {
-  PAIRING_VERSION,
-  STORE_RECORDS_VERSION,
-  announceChange,
-  changed,
-  copy,
-  dropArrivedWrites,
-  idOf,
-  merged,
-  pruneDetails,
-  putRow,
-} from "./store-copy.js";
+import { announceChange, changed, copy, dropArrivedWrites, idOf, merged, pruneDetails, putRow } from "./store-copy.js";
 import { reread, rereadStopsSoon } from "./store-rereads.js";
 
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
@@ -72,7 +61,7 @@ function replaceCopy(lines) {
   copy.rows = new Map();
   copy.catalog = { digest: "", items: new Map() };
   copy.lists = { ...copy.lists, orders: [], transfers: [], blocks: [] };
-  Object.assign(copy.status, { cursor: "", snapshotAt: nodeTimeMs() });
+  copy.status.snapshotAt = nodeTimeMs();
   lines.forEach(applyLine);
   markGap();
   changed("rows", "catalog", "lists");
@@ -87,7 +76,6 @@ function applyLine(line) {
   const droppedEntries = applyCatalog(line);
   applyScaleLabels(line);
   applyLists(line);
-  detectPairing(line);
   if (rows.length > 0 && !line.current) markGap();
   remember(movements);
   announceChange({
@@ -124,22 +112,8 @@ function applyScaleLabels({ catalogDigest, scaleLabels = [] }) {
   changed("catalog");
 }
 
-/**
- * An idle page does not read the model version, but must know of a raise before staff report goods that others have reported.
- * @param {StoreChanges} line
- */
-function detectPairing({ orders = [], transfers = [] }) {
-  const hasReports = [...orders.flatMap(({ lines }) => lines), ...transfers].some(({ reported }) => reported);
-  if (hasReports) copy.status.modelVersion = Math.max(copy.status.modelVersion, PAIRING_VERSION);
-}
-
-/**
- * Each of these signs also shows that the model version has been raised.
- * @param {StoreChanges} line
- */
-function followSignals({ requestsChanged, storeChanged, catalogDigest, items = [] }) {
-  if (requestsChanged || storeChanged || items.some(({ stopSale }) => stopSale))
-    copy.status.modelVersion = Math.max(copy.status.modelVersion, STORE_RECORDS_VERSION);
+/** @param {StoreChanges} line */
+function followSignals({ requestsChanged, storeChanged, catalogDigest }) {
   if (requestsChanged) reread("requests");
   if (storeChanged) reread("record");
   if (catalogDigest && catalogDigest !== latestDigest) rereadStopsSoon();

@@ -21,18 +21,6 @@ import { clear, keepOnly, save } from "./store-storage.js";
  * @typedef {{ itemId: string, at: string, left: number }} Gap An empty shelf, and the units that the records had left when it was seen.
  */
 
-/** The model version that added conditions, dated commands, picks, reversals and stocktakes. */
-const SHOP_FLOOR_VERSION = 7;
-/** The model version from which one stream brings the whole copy. */
-const STREAM_VERSION = 8;
-/** The model version that pairs the reports of several systems, and gives transfers and stocktakes a version. */
-export const PAIRING_VERSION = 9;
-/** The model version that added the records of stores, stop-sales, transfer requests and categories. */
-export const STORE_RECORDS_VERSION = 9;
-/** The model version that added blind stocktakes. */
-export const BLIND_VERSION = 10;
-/** From this model version on, the units of a transfer that never arrive can be lost on an earlier day. */
-const DATED_SHORTFALLS_VERSION = 10;
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
 const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory", "counts"]);
@@ -59,11 +47,12 @@ export const copy = {
   /** @type {import("./store-day-counts.js").DayCounts | null} */
   counts: null,
   /**
-   * `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded.
-   * @type {{ modelVersion: number, clockOffsetMs: number, seenAt: number, snapshotAt: number, cursor: string,
+   * `seenAt` is the last time at which the node responded. `modelVersion` is part of the stored format, and is never read: the page of
+   * release 0.6 needs a number there when it opens this copy after a rollback.
+   * @type {{ modelVersion: number, clockOffsetMs: number, seenAt: number, snapshotAt: number,
    *   record?: Partial<import("./store-api.js").StoreEntry> }}
    */
-  status: { modelVersion: 0, clockOffsetMs: 0, seenAt: 0, snapshotAt: 0, cursor: "" },
+  status: { modelVersion: 10, clockOffsetMs: 0, seenAt: 0, snapshotAt: 0 },
   /** The stream's token, and the ledger record up to which it has brought every change. */
   position: { resume: "", seq: 0 },
   /** @type {import("./store-api.js").StoreChanges[]} The lines of an incomplete load. */
@@ -93,20 +82,6 @@ const unsaved = new Set();
 let saveTimer = 0;
 /** @type {Map<string, number>} When a write last changed each record. */
 const writtenAt = new Map();
-
-/**
- * Whether the page may use those features. It must not find out by trying: a request that uses one raises the model version as soon
- * as every node is upgraded, and the operator can then no longer roll back.
- */
-export const hasShopFloorFeatures = () => copy.status.modelVersion >= SHOP_FLOOR_VERSION;
-
-export const isStreamed = () => copy.status.modelVersion >= STREAM_VERSION;
-
-export const pairsReports = () => copy.status.modelVersion >= PAIRING_VERSION;
-
-export const datesShortfalls = () => copy.status.modelVersion >= DATED_SHORTFALLS_VERSION;
-
-export const hasStoreRecords = () => copy.status.modelVersion >= STORE_RECORDS_VERSION;
 
 /** @param {string} item */
 export const entryOf = (item) => copy.catalog.items.get(item) ?? (isFollowed(item) ? undefined : copy.stopped.get(item));
@@ -139,7 +114,7 @@ export async function openCopy(caller, store) {
   for (const part of [...CHECKPOINT_PARTS, ...SEPARATE_PARTS]) copy[part] = parts.get(part) ?? copy[part];
   if (parts.has("status")) {
     const { status, rows, position = copy.position, confirmed = [] } = parts.get("status");
-    Object.assign(copy, { status: parts.has("rows") ? status : { ...status, cursor: "", snapshotAt: 0 }, position, staged, confirmed });
+    Object.assign(copy, { status: parts.has("rows") ? status : { ...status, snapshotAt: 0 }, position, staged, confirmed });
     restoreClock(copy.status.clockOffsetMs);
     rows.forEach(putRow);
   }
@@ -258,17 +233,17 @@ export function pruneDetails() {
 }
 
 /**
- * Replaces a list with one that was read. A record that this device has written since the read began keeps its newer state.
- * @type {(name: ListName, records: any[], readAt: number) => void}
+ * Replaces the requests with those that were read. One that this device has written since the read began keeps its newer state.
+ * @type {(requests: Records["requests"][], readAt: number) => void}
  */
-export function putList(name, records, readAt) {
-  const newer = (copy.lists[name] ?? []).filter((record) => (writtenAt.get(idOf(name, record)) ?? -1) >= readAt);
-  copy.lists[name] = merged(name, records, newer);
+export function putRequests(requests, readAt) {
+  const newer = (copy.lists.requests ?? []).filter(({ transferId }) => (writtenAt.get(transferId) ?? -1) >= readAt);
+  copy.lists.requests = merged("requests", requests, newer);
   changed("lists");
 }
 
 /**
- * Stores a stocktake's lines like `putList`. `replaced` are the items that the read covered, which may have lost their line.
+ * Stores a stocktake's lines like `putRequests`. `replaced` are the items that the read covered, which may have lost their line.
  * @type {(stocktakeId: string, lines: StocktakeLine[], replaced: Iterable<string>, readAt: number) => void}
  */
 export function putStocktakeLines(stocktakeId, lines, replaced, readAt) {
@@ -296,18 +271,15 @@ export function withTally(line, tally) {
 export function absorb(id, { tally, requests, ...lists }, seq) {
   if (tally) absorbTally(tally);
   // The stream does not bring requests.
-  if (requests) absorbRecords("requests", requests);
-  if (isStreamed()) {
-    if (!copy.confirmed.some((write) => write.id === id)) copy.confirmed.push({ id, seq, at: nodeTimeMs(), lists });
-    return dropArrivedWrites();
-  }
-  for (const [name, records] of /** @type {[ListName, any[]][]} */ (Object.entries(lists))) absorbRecords(name, records);
+  if (requests) absorbRequests(requests);
+  if (!copy.confirmed.some((write) => write.id === id)) copy.confirmed.push({ id, seq, at: nodeTimeMs(), lists });
+  dropArrivedWrites();
 }
 
-/** @type {(name: ListName, records: any[]) => void} */
-function absorbRecords(name, records) {
-  copy.lists[name] = merged(name, copy.lists[name] ?? [], records);
-  for (const record of records) writtenAt.set(idOf(name, record), performance.now());
+/** @param {Records["requests"][]} requests */
+function absorbRequests(requests) {
+  copy.lists.requests = merged("requests", copy.lists.requests ?? [], requests);
+  for (const { transferId } of requests) writtenAt.set(transferId, performance.now());
   changed("lists");
 }
 

@@ -3,7 +3,7 @@
 
 import { nodeTimeMs } from "./store-clock.js";
 import { isOnline, request } from "./store-connection.js";
-import { changed, copy, hasStoreRecords } from "./store-copy.js";
+import { changed, copy } from "./store-copy.js";
 import { dayRows, recordCounts, startOfDay } from "./store-day-counts.js";
 import { syncState } from "./store-status.js";
 import { isLeader } from "./store-tabs.js";
@@ -30,7 +30,7 @@ export const isOfToday = () => startOfDay(copy.counts?.readAt ?? 0) === startOfD
 
 const isBegun = () => isOfToday() && todaysCounts()?.some(({ isDone }) => isDone);
 
-/** Replaces the list unless today's has been begun, and tells whether it did. If the node lacks the route or fails, the old list stays. */
+/** Replaces the list unless today's has been begun, and tells whether it did. If the read fails, the old list stays. */
 export async function readCountList() {
   if (isBegun()) return false;
   const readAt = (attemptedAt = nodeTimeMs());
@@ -63,7 +63,7 @@ export async function readMissedCounts() {
 
 function readIfDue() {
   const now = nodeTimeMs();
-  if (!syncState.isLive || !isOnline() || !isLeader() || !hasStoreRecords() || Math.abs(now - attemptedAt) < RETRY_MS) return;
+  if (!syncState.isLive || !isOnline() || !isLeader() || Math.abs(now - attemptedAt) < RETRY_MS) return;
   if (!copy.counts || !isOfToday() || copy.counts.isPartial || now - copy.counts.readAt > LIST_AGE_MS) readCountList();
 }
 

@@ -30,7 +30,7 @@ function outlineOf({ orderId, lines, refunds = [], payments = [] }, store) {
 }
 
 /**
- * Undefined below model version 8, where an order has no version.
+ * Undefined for an order of a stored copy that has no version. The next connection replaces such a copy.
  * @type {(order: Order, store: string) => Basis | undefined}
  */
 export const basisOf = (order, store) =>

@@ -1,19 +1,16 @@
 // @ts-check
 // The chain's stores and their states. The copy keeps them, so that staff can choose a destination without a connection.
 
-import { list, recover } from "./store-api.js";
+import { list } from "./store-api.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { changed, copy } from "./store-copy.js";
 
 /** @typedef {import("./store-api.js").StoreEntry} StoreEntry */
 
-/** Resolves to false if the node is of a release without the directory. */
 export async function readDirectory() {
-  const listing = await list("/store-directory", "stores", {}, Infinity).catch(recover([404], null));
-  if (!listing) return false;
-  copy.directory = { stores: listing.items, readAt: nodeTimeMs() };
+  const { items } = await list("/store-directory", "stores", {}, Infinity);
+  copy.directory = { stores: items, readAt: nodeTimeMs() };
   changed("directory");
-  return true;
 }
 
 /** @param {string} id */

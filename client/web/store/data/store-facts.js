@@ -1,6 +1,6 @@
 // @ts-check
 // Books goods that have moved although their order, delivery, request or block has changed. `store-outbox` calls it, so it also covers
-// writes that were queued before the cluster or the page was upgraded.
+// writes that were queued before the page was upgraded.
 //
 // A write is first sent with its conditions, which let only one of two devices book the same goods. If it is refused, the units that
 // no colleague has reported are sent as store events, which no state of their document can refuse.

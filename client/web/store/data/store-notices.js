@@ -3,7 +3,6 @@
 // settles the write, so nothing that a user dismisses on the device can lose them.
 
 import { nodeTimeMs } from "./store-clock.js";
-import { pairsReports } from "./store-copy.js";
 
 /**
  * @typedef {import("./store-outbox.js").Entry} Entry
@@ -58,7 +57,7 @@ export function noticesOf({ id, store, owner, staff, createdAt, summary, body, e
       transferId,
       request: JSON.stringify(request),
     };
-    return { op: "notice", storeId: store, eventId, cause: pairsReports() ? finding.code : undefined, reason: reasonOf(finding), details };
+    return { op: "notice", storeId: store, eventId, cause: finding.code, reason: reasonOf(finding), details };
   }
   return { path: "/batch", body: { commands: findings.map(notice) }, summary, hasOwnIds: true, isNotice: true };
 }

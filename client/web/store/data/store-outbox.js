@@ -10,7 +10,7 @@ import { text } from "../messages/messages-outbox.js";
 import { hasRole } from "./store-api.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { connectionChange, isOnline, isOutage, isTransient, request, sleep } from "./store-connection.js";
-import { absorb, copy, flush, isStreamed, putRows, redraw, refreshScreen } from "./store-copy.js";
+import { absorb, copy, flush, putRows, redraw, refreshScreen } from "./store-copy.js";
 import { withCurrentVersion } from "./store-decision.js";
 import { asFacts, hasFacts } from "./store-facts.js";
 import { hasInverse, inverseOf, withoutRepicks } from "./store-inverse.js";
@@ -18,7 +18,6 @@ import { findingsOf, isPhysical, noticesOf } from "./store-notices.js";
 import { appended, isSafeToSend, mayHaveApplied, nextRequest } from "./store-queue.js";
 import { checkDestination, hasEndedRequest, isShipment } from "./store-shipments.js";
 import { staffName } from "./store-staff.js";
-import { readVersion } from "./store-status.js";
 import { load, update } from "./store-storage.js";
 import { isRelayed } from "./store-tabs.js";
 import { conflictText, randomId, refusalText } from "./store-write.js";
@@ -73,7 +72,7 @@ export const conflicts = () => stored.filter((entry) => entry.isBooked && isOwn(
 export const foreign = () => stored.filter((entry) => !isOwn(entry));
 
 /** A key with only the `sell` role can send neither events nor notices. */
-export const sendsFacts = () => isStreamed() && hasRole(caller, "floor");
+export const sendsFacts = () => hasRole(caller, "floor");
 
 /** Why the cluster does not take the oldest write yet, although it responds. */
 export const delayReason = () => delay;
@@ -253,8 +252,6 @@ async function convertToFacts(head, refusal, ifUnsent = false) {
 
 /** Makes one attempt, and returns false if it has to be repeated. */
 async function sendOldest() {
-  // The cluster may have been upgraded while the write waited.
-  await readVersion();
   const [expected] = nextRequest(stored, isOwn);
   if (expected) await updateVersion(expected);
   if (expected && !(await reviewShipment(expected))) return true;
@@ -302,7 +299,7 @@ function contentOf(group) {
   // The cluster has stored the first refusal under the entry's id.
   if (!effects?.tally) return { body, headers: { ...headers, "idempotency-key": entered ? `${id}-facts` : id } };
   // Only the last revision of a tally is sent.
-  const tallies = new Map(group.map(({ body: tally }) => [tally.tallyId, { ...tally, acceptLate: isStreamed() || undefined }]));
+  const tallies = new Map(group.map(({ body: tally }) => [tally.tallyId, { ...tally, acceptLate: true }]));
   return { body: [...tallies.values()], headers };
 }
 

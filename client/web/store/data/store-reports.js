@@ -1,7 +1,6 @@
 // @ts-check
-// The arithmetic of goods that several systems report, without storage or network. From model version 9 the cluster books the largest of
-// the totals that the till, the shop and staff have reported for a line. Units from before that version, or without a stated reporter,
-// are in no total, and a report adds to them.
+// The arithmetic of goods that several systems report, without storage or network. The cluster books the largest of the totals that the
+// till, the shop and staff have reported for a line. Units that were booked without a reporter are in no total, and a report adds to them.
 
 /**
  * @typedef {{ reported?: Record<string, number> }} Reported An order's line or a transfer, with each reporter's total.

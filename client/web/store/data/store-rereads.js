@@ -1,11 +1,11 @@
 // @ts-check
-// Reads the parts of the copy whose changes the stream only signals, from model version 9 on: the transfers that are requested from
-// the store, its record, the stopped items that it has no row for, and the directory of stores.
+// Reads the parts of the copy whose changes the stream only signals: the transfers that are requested from the store, its record,
+// the stopped items that it has no row for, and the directory of stores.
 
 import { list } from "./store-api.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { Backoff, isOnline, isTransient, request } from "./store-connection.js";
-import { changed, copy, hasStoreRecords, isFollowed, pruneDetails, putList } from "./store-copy.js";
+import { changed, copy, isFollowed, pruneDetails, putRequests } from "./store-copy.js";
 import { readDirectory } from "./store-directory.js";
 import { readStatus, syncState } from "./store-status.js";
 
@@ -32,7 +32,7 @@ let stopsDueAt = 0;
 async function readRequests() {
   const startedAt = performance.now();
   const { items } = await list("/transfers", "transfers", { fromStoreId: copy.store, status: "REQUESTED" }, MAX_REQUESTS);
-  putList("requests", items, startedAt);
+  putRequests(items, startedAt);
   pruneDetails();
 }
 
@@ -56,13 +56,13 @@ async function readDue() {
   if (isReading) return;
   isReading = true;
   const backoff = new Backoff();
-  while (due.size > 0 && hasStoreRecords() && isOnline()) {
+  while (due.size > 0 && isOnline()) {
     const [part] = due;
     due.delete(part);
     try {
       await READS[part]();
     } catch (error) {
-      // During an upgrade, a node may not have the route. The next connection asks again.
+      // After a refusal, the next connection asks again.
       if (!isTransient(error)) continue;
       due.add(part);
       await backoff.wait();
@@ -79,7 +79,7 @@ export function reread(part) {
 
 /** Called for each change of the catalog. The stream itself brings the stop-sale of an item that the store has a row for. */
 export function rereadStopsSoon() {
-  if (!syncState.isLive || !hasStoreRecords()) return;
+  if (!syncState.isLive) return;
   function start() {
     [stopsTimer, stopsDueAt] = [0, performance.now() + STOPS_PAUSE_MS];
     reread("stops");
@@ -90,12 +90,11 @@ export function rereadStopsSoon() {
 /** Reads each part whenever the copy becomes current, because a stream does not signal what came before it. */
 export function startRereads() {
   document.addEventListener("store-changed", () => {
-    const isLive = syncState.isLive && hasStoreRecords();
-    if (isLive && !wasLive) {
+    if (syncState.isLive && !wasLive) {
       due.add("requests").add("stops");
       if (nodeTimeMs() - copy.directory.readAt > DIRECTORY_AGE_MS) due.add("directory");
     }
-    wasLive = isLive;
+    wasLive = syncState.isLive;
     readDue();
   });
 }

@@ -21,7 +21,8 @@ export const isShipment = (entry) => commandsOf(entry, "transfer").length + comm
  * @type {(entry: Entry) => Promise<Pick<Entry, "body" | "caveat"> | import("./store-write.js").Refusal | null>}
  */
 export async function checkDestination(entry) {
-  if (unknownDestinations(entry).length === 0 || !(await readDirectory())) return null;
+  if (unknownDestinations(entry).length === 0) return null;
+  await readDirectory();
   const [shipment] = unknownDestinations(entry);
   if (!shipment) return null;
   const [typed, meant] = [shipment.toStoreId, storeCalled(shipment.toStoreId)?.storeId];

@@ -1,5 +1,5 @@
 // @ts-check
-// The connection that loads the copy and then follows its changes, from model version 8 on. `store-changes` applies what arrives.
+// The connection that loads the copy and then follows its changes. `store-changes` applies what arrives.
 
 import { RequestError } from "../../shared/transport.js";
 import { forgetMovements } from "./store-activity.js";
@@ -7,7 +7,7 @@ import { applyChanges, loadProgress } from "./store-changes.js";
 import { agreesWithClock, sampleClock } from "./store-clock.js";
 import { isOnline, readLines, setOnline, unreachable } from "./store-connection.js";
 import { copy, forgetPosition, refreshScreen } from "./store-copy.js";
-import { readStatus, recheckVersion, setSyncState, syncState } from "./store-status.js";
+import { readStatus, setSyncState, syncState } from "./store-status.js";
 import { isLeader, isRelayed, relay } from "./store-tabs.js";
 
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
@@ -47,15 +47,13 @@ export async function followStream(onProgress) {
     }
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    if (error.code === "model_version") recheckVersion();
-    else if (NOT_RESUMABLE.includes(error.status) && copy.position.resume) {
+    if (NOT_RESUMABLE.includes(error.status) && copy.position.resume) {
       forgetPosition();
       forgetMovements();
-      recheckVersion();
       // The next attempt loads the store again, so there is nothing to tell the user.
       throw unreachable();
-    } else if (error.status === 400) recheckVersion();
-    else if (error.code === "unreachable" && syncState.isLive) setOnline(false);
+    }
+    if (error.code === "unreachable" && syncState.isLive) setOnline(false);
     throw error;
   } finally {
     document.removeEventListener("store-connection", closeIfOffline);
@@ -93,7 +91,6 @@ async function readStream(onProgress) {
 /** @type {(line: any) => StoreChanges} */
 function checked(line) {
   if (line.error) throw new RequestError(line.error.status, { code: line.error.code, detail: line.error.detail ?? line.error.title });
-  if (!line.resume) throw new RequestError(0, { code: "model_version", detail: "This node is of an older release." });
   return line;
 }
 

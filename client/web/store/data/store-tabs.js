@@ -10,7 +10,7 @@ import { forgetMovements } from "./store-activity.js";
 import { applyChanges } from "./store-changes.js";
 import { clockOffset, restoreClock } from "./store-clock.js";
 import { isOnline } from "./store-connection.js";
-import { changed, copy, copyScope, isStreamed, refreshScreen } from "./store-copy.js";
+import { changed, copy, copyScope, refreshScreen } from "./store-copy.js";
 import { setSyncState, syncState } from "./store-status.js";
 
 /** @typedef {"leader" | "relayed" | "apart"} Role A follower is apart if it cannot use the lines of the leader. */
@@ -67,7 +67,7 @@ export function lead() {
   clearInterval(pingTimer);
   setRole("leader");
   claimedAt = Date.now() + Math.random();
-  post("claim", { canRelay: isStreamed(), claimedAt, pauseMs: pingMs });
+  post("claim", { canRelay: true, claimedAt, pauseMs: pingMs });
 }
 
 /** @param {Role} next */
@@ -93,7 +93,7 @@ export async function nextTurn() {
  * @param {{ after: string, line: import("./store-api.js").StoreChanges } | { parts: Partial<typeof copy> }} [change]
  */
 export function relay(change) {
-  const canRelay = isStreamed() && isOnline() && !syncState.failure;
+  const canRelay = isOnline() && !syncState.failure;
   if (isLeader()) post("state", { ...change, canRelay, resume: copy.position.resume, state: syncState, clockOffsetMs: clockOffset() });
 }
 
@@ -127,7 +127,7 @@ function follow({ type, scope, canRelay, after, line, parts, resume, state, cloc
     pingTimer = setInterval(ping, pingMs * (0.5 + Math.random()));
   }
   isAnswered = true;
-  setRole(canRelay && isStreamed() && scope === copyScope() ? "relayed" : "apart");
+  setRole(canRelay && scope === copyScope() ? "relayed" : "apart");
   if (type === "claim" || !isRelayed()) return;
   restoreClock(clockOffsetMs);
   if (line && after === copy.position.resume) applyChanges(line);

@@ -2,7 +2,7 @@
 // An item's balance with the writes that wait in the outbox, for the tasks that turn a look at the shelf into a count.
 
 import { openLines } from "./store-api.js";
-import { copy, isStreamed, listed } from "./store-copy.js";
+import { copy, listed } from "./store-copy.js";
 import { waiting } from "./store-outbox.js";
 import { blocks, requestedUnits } from "./store-records.js";
 import { addedBy, lineOf } from "./store-reports.js";
@@ -40,14 +40,10 @@ export function onHandWithUnsent(item) {
 }
 
 /** @param {string} item */
-export function blockedWithUnsent(item) {
-  /** @param {import("./store-api.js").Block[]} all */
-  const unitsIn = (all) =>
-    all.flatMap((block) => openLines(block, copy.store)).reduce((sum, line) => sum + (line.itemId === item ? line.reserved : 0), 0);
-  // Without the stream, the list may be older than the row.
-  const unlisted = isStreamed() ? 0 : (copy.rows.get(item)?.blocked ?? 0) - unitsIn(listed("blocks"));
-  return Math.max(0, unitsIn(blocks()) + unlisted);
-}
+export const blockedWithUnsent = (item) =>
+  blocks()
+    .flatMap((block) => openLines(block, copy.store))
+    .reduce((sum, line) => sum + (line.itemId === item ? line.reserved : 0), 0);
 
 /**
  * The units of an item that its row still reserves for requests, although this device has shipped or ended those.

@@ -6,7 +6,7 @@ import { newUuid, randomHex } from "../../shared/ids.js";
 import { text } from "../messages/messages-outbox.js";
 import { nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
-import { copy, hasShopFloorFeatures, pairsReports } from "./store-copy.js";
+import { copy } from "./store-copy.js";
 
 /**
  * @typedef {object} Write
@@ -78,23 +78,14 @@ export const batch = (...commands) => ({
   },
 });
 
-/**
- * The members of a command that make the cluster refuse it if its record has changed. An older cluster gets none.
- * @param {{ ifOpenQty?: number, ifHoldId?: string }} expected
- */
-export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {});
-
-/** @type {(record: { version?: number }) => { ifVersion?: number }} The condition that a transfer or a stocktake is as it was seen. */
-export const unchanged = ({ version }) => (pairsReports() ? { ifVersion: version } : {});
-
 /** Lets the cluster pair a hand-over, a receipt or a return with the till's or the shop's report of it. */
-export const byStaff = () => (pairsReports() ? { reporter: "STAFF" } : {});
+export const BY_STAFF = { reporter: "STAFF" };
 
-/** Makes a command a fact, by default of this moment, which is booked correctly however late it arrives. An older cluster cannot. */
-export const dated = (occurredAt = now()) => (hasShopFloorFeatures() ? { occurredAt } : {});
+/** Makes a command a fact, by default of this moment, which is booked correctly however late it arrives. */
+export const dated = (occurredAt = now()) => ({ occurredAt });
 
 /**
- * A store event of this moment, for a batch from model version 8 on.
+ * A store event of this moment.
  * @type {(type: string, members: object) => object}
  */
 export const fact = (type, members) => ({
@@ -113,9 +104,9 @@ export const fact = (type, members) => ({
 export function replacingBody(earlier, { body }) {
   const pick = body.commands?.[0];
   if (pick?.op !== "pickOrder") return body;
-  const [{ lines: before, ifHoldId }] = earlier.body.commands;
+  const [{ lines: before }] = earlier.body.commands;
   const lines = pick.lines.map((/** @type {Units} */ line, /** @type {number} */ at) => ({ ...line, ifPicked: before[at].ifPicked }));
-  return batch({ ...pick, lines, ifHoldId }).body;
+  return batch({ ...pick, lines }).body;
 }
 
 /** @param {string[]} items */

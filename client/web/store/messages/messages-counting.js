@@ -86,12 +86,6 @@ export const text = messages({
     es: { one: "{count} artículo contado", other: "{count} artículos contados" },
     pt: { one: "{count} item contado", other: "{count} itens contados" },
   },
-  unavailable: { en: "Not available yet", es: "Aún no disponible", pt: "Ainda não disponível" },
-  unavailableHint: {
-    en: "Stocktakes need an upgrade of the cluster. Until then, count each item on its own screen.",
-    es: "Los inventarios requieren actualizar el servidor. Mientras tanto, cuente cada artículo en su pantalla.",
-    pt: "Os inventários exigem uma atualização do servidor. Até lá, conte cada item na tela dele.",
-  },
   startedAt: { en: "started {time}", es: "inicio: {time}", pt: "início: {time}" },
   startedBy: { en: "started {time} by {who}", es: "inicio: {time}, por {who}", pt: "início: {time}, por {who}" },
   review: { en: "Review", es: "Revisar", pt: "Revisar" },

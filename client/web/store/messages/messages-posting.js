@@ -42,11 +42,6 @@ export const text = messages({
     es: "Si un teléfono se unió sin conexión, aún no figura. Los conteos que lleguen después se conservan.",
     pt: "Um celular que entrou sem conexão ainda não aparece. As contagens que chegarem depois são mantidas.",
   },
-  lateRefused: {
-    en: "Check that every phone has finished and shows Live. Tallies that arrive later are refused.",
-    es: "Verifique que todos los teléfonos hayan terminado y enviado todo. Los conteos que lleguen después se rechazan.",
-    pt: "Confira se todos os celulares terminaram e enviaram tudo. As contagens que chegarem depois são recusadas.",
-  },
   noChange: { en: "This changes no stock.", es: "Esto no cambia el stock.", pt: "Isto não altera o estoque." },
   corrects: {
     en: {

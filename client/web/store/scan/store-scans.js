@@ -85,7 +85,7 @@ export class Scans {
       let isChecked = false;
       if (!match && !recordWith(input.code) && isOnline()) {
         redraw();
-        const lists = catchUp("orders", "transfers").then(
+        const lists = catchUp().then(
           () => true,
           () => false,
         );

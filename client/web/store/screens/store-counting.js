@@ -9,7 +9,6 @@ import { hasRole, listStocktakeLines, recover } from "../data/store-api.js";
 import { isKit, nameOf } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { changed, copy, putStocktakeLines, redraw, refreshScreen } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
 import { stocktakeLines } from "../data/store-records.js";
 import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
@@ -230,7 +229,7 @@ export const countingScreen = {
     // Colleagues must know of this phone before it goes out of range.
     if (!ownStatus(stocktake)) reportStatus(stocktake, "COUNTING");
     const line = itemId && listStocktakeLines(stocktakeId, { itemId }, 1).catch(recover([400, 404], null));
-    const [read] = await Promise.all([line, pollList("stocktakes"), prefetchLines(stocktake)]);
+    const [read] = await Promise.all([line, prefetchLines(stocktake)]);
     if (itemId && read) putStocktakeLines(stocktakeId, read.items, [itemId], startedAt);
   },
 

@@ -9,7 +9,6 @@ import { amount, times, totalAmount } from "../data/store-amounts.js";
 import { hasRole } from "../data/store-api.js";
 import { isKit, nameOf } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
 import { transfers } from "../data/store-records.js";
 import { othersOnly } from "../data/store-reports.js";
 import { text } from "../messages/messages-receipts.js";
@@ -123,7 +122,6 @@ function deliveryCard(lines) {
 
 /** @type {import("../store-route.js").Screen} */
 export const receiveScreen = {
-  refresh: () => pollList("transfers"),
   render(context) {
     const [{ shown }, groups] = [context.route, byDelivery(transfers())];
     const cards = groups.slice(0, shown).map((lines) => (lines[0].reference ? deliveryCard(lines) : transferCard(context, lines[0])));
@@ -139,8 +137,6 @@ export const receiveScreen = {
 
 /** @type {import("../store-route.js").Screen} */
 export const deliveryScreen = {
-  refresh: () => pollList("transfers"),
-
   scan({ caller, route }, scan) {
     const [lines = [], other] = deliveriesAt(route);
     if (lines.length === 0 || !hasRole(caller, "floor"))

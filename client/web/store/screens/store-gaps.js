@@ -8,7 +8,6 @@ import { amount } from "../data/store-amounts.js";
 import { hasRole } from "../data/store-api.js";
 import { isKit, nameOf } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
 import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-shelves.js";
 import { actions, backLink, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice } from "../store-dom.js";
@@ -61,9 +60,6 @@ function gapCard(gap) {
 
 /** @type {import("../store-route.js").Screen} */
 export const gapsScreen = {
-  follows: ({ items }) => gaps().some(({ itemId }) => items.includes(itemId)),
-  refresh: () => pollList("orders"),
-
   scan({ caller, route: { store } }, { itemId, qty }) {
     if (!hasRole(caller, "floor")) return navigate(address({ store, item: itemId }), { scannedUnits: qty });
     const name = nameOf(itemId);

@@ -8,10 +8,9 @@ import { amount } from "../data/store-amounts.js";
 import { hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
 import { isKit, nameOf, readItem } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
-import { copy, entryOf, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
+import { copy, entryOf, redraw } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
-import { pollList } from "../data/store-poll.js";
 import { blocks, transfers } from "../data/store-records.js";
 import { stopOf } from "../data/store-stops.js";
 import { reservedForRequests } from "../data/store-unsent.js";
@@ -51,7 +50,7 @@ export const itemScreen = {
     if (details.itemId !== item) details = { itemId: item };
     const mine = details;
     if (!canBeId(item)) return void (mine.history = { items: [], hasMore: false });
-    const [history] = await Promise.all([listHistory(store, item, shown), readItem(item), pollList("transfers")]);
+    const [history] = await Promise.all([listHistory(store, item, shown), readItem(item)]);
     mine.history = history;
     redraw();
     if (copy.rows.has(item)) mine.elsewhere = await stockElsewhere(caller, store, item);
@@ -90,8 +89,7 @@ export const itemScreen = {
         ? h("section", { class: "s-section", "data-key": key }, h("h3", {}, label), h("ul", { class: "s-cards" }, cards))
         : null;
     /** @param {import("../data/store-api.js").Movement} movement */
-    const mayUndo = ({ actor }) =>
-      hasRole(caller, actor === caller.name ? "floor" : "stock") && hasShopFloorFeatures() && unsent.length === 0;
+    const mayUndo = ({ actor }) => hasRole(caller, actor === caller.name ? "floor" : "stock") && unsent.length === 0;
     const movements = history?.items.length ? movementList(history.items, { mayUndo }) : h("small", {}, text.historyTrimmed());
     const left = [
       h(

@@ -6,8 +6,7 @@ import { reasonText } from "../../shared/store-reasons.js";
 import { amount, times } from "../data/store-amounts.js";
 import { hasRole, openLines } from "../data/store-api.js";
 import { matcher, nameOf } from "../data/store-catalog.js";
-import { copy, hasShopFloorFeatures } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
+import { copy } from "../data/store-copy.js";
 import { blocks, transfers } from "../data/store-records.js";
 import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-stock.js";
@@ -146,19 +145,13 @@ export function blockCards({ caller, route }, block) {
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
       h("small", {}, userText(reasonText(block.reason))),
       hasRole(caller, "floor") &&
-        actions(
-          action(text.release(), "release"),
-          action(text.writeOff(), "write-off"),
-          action(text.toSupplier(), "supplier"),
-          hasShopFloorFeatures() && send,
-        ),
+        actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), action(text.toSupplier(), "supplier"), send),
     );
   });
 }
 
 /** @type {import("../store-route.js").Screen} */
 export const blockedScreen = {
-  refresh: () => pollList("blocks"),
   render(context) {
     const title = heading(text.blockedGoods(), text.notForSale());
     const [all, { shown }] = [blocks(), context.route];

@@ -10,8 +10,7 @@ import { awaitsGoods, isTooHeavy, ordered } from "../../shared/weights.js";
 import { amount, times, totalAmount, unitOf } from "../data/store-amounts.js";
 import { openLines, unitsInStore } from "../data/store-api.js";
 import { isKit, nameOf, units } from "../data/store-catalog.js";
-import { copy, hasShopFloorFeatures, redraw } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
+import { copy, redraw } from "../data/store-copy.js";
 import { orders } from "../data/store-records.js";
 import { othersOnly } from "../data/store-reports.js";
 import { stopOf } from "../data/store-stops.js";
@@ -66,12 +65,6 @@ let selected = null;
 
 /** @param {string} code */
 export const ordersWithCode = (code) => orders().filter(({ orderId, reference }) => reference === code || orderId === code);
-
-/**
- * Any movement of an ordered item can change who gets the goods.
- * @param {import("../data/store-copy.js").Change} change
- */
-const follows = ({ items }) => orders().some(({ lines }) => lines.some((line) => items.includes(line.itemId)));
 
 /** @param {Order} order */
 function badges(order) {
@@ -153,8 +146,6 @@ function orderCard({ caller, route: { store } }, order) {
 
 /** @type {import("../store-route.js").Screen} */
 export const pickScreen = {
-  follows,
-  refresh: () => pollList("orders"),
   render(context) {
     const { store, q, shown } = context.route;
     // Orders that only wait for their customer must not bury those that still need work.
@@ -282,8 +273,6 @@ function progressText(order, lines) {
 
 /** @type {import("../store-route.js").Screen} */
 export const orderScreen = {
-  follows,
-  refresh: () => pollList("orders"),
   deselect() {
     forgetPickChecks();
     replace("");
@@ -291,8 +280,7 @@ export const orderScreen = {
 
   scan({ caller, route }, { itemId, qty }) {
     const order = findOrder(route.order);
-    if (!order || !mayPick(caller) || !hasShopFloorFeatures())
-      return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
+    if (!order || !mayPick(caller)) return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
     const [lines, name] = [openLines(order, route.store), nameOf(itemId)];
     const original = lines.find((line) => line.itemId === replaced && line.itemId !== itemId && picked(order, line) < line.reserved);
     const line = lines.find((other) => other.itemId === itemId);
@@ -333,7 +321,7 @@ export const orderScreen = {
     const have = lines.reduce((sum, line) => sum + picked(order, line), 0);
     const items = lines.map(({ itemId }) => itemId);
     const isComplete = have === openUnits(lines) && !items.some(stopOf);
-    const mayScan = mayPick(caller) && hasShopFloorFeatures();
+    const mayScan = mayPick(caller);
     const short = button(text.shortPick(), () => shortPick(caller, order), {
       class: "s-secondary",
       "data-action": "short-pick",
@@ -357,7 +345,7 @@ export const orderScreen = {
         lines.map((line) => checkedLine(caller, order, line, mayScan)),
       ),
       mayScan && isComplete && !readySince(order) && notice(text.pressReady()),
-      mayPick(caller) && h("div", { class: "s-dock", "data-key": "dock" }, actions(handOverButton(order), first)),
+      mayScan && h("div", { class: "s-dock", "data-key": "dock" }, actions(handOverButton(order), first)),
     ];
   },
 };

@@ -8,10 +8,8 @@ import { amount, signed } from "../data/store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
-import { BLIND_VERSION, copy, hasShopFloorFeatures, putStocktakeLines, redraw } from "../data/store-copy.js";
-import { pollList } from "../data/store-poll.js";
+import { copy, putStocktakeLines, redraw } from "../data/store-copy.js";
 import { stocktakeLines, stocktakes } from "../data/store-records.js";
-import { readVersion } from "../data/store-status.js";
 import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import {
@@ -104,10 +102,8 @@ export const countedText = ({ stocktakeId, countedItems }) =>
 
 /** @type {import("../store-route.js").Screen} */
 export const stocktakesScreen = {
-  refresh: () => Promise.all([pollList("stocktakes"), readVersion(BLIND_VERSION)]),
   render({ caller, route: { store, shown }, route }) {
     const today = hasRole(caller, "floor") && actions(todayButton());
-    if (!hasShopFloorFeatures()) return [today, heading(text.stocktakes()), emptyState(text.unavailable(), text.unavailableHint())];
     const mayCount = hasRole(caller, "floor");
     /** @param {Stocktake} stocktake */
     function entry(stocktake) {
@@ -241,7 +237,7 @@ export const reviewScreen = {
     /** @type {(filter: string, wanted: number) => Promise<import("../data/store-api.js").Listing<StocktakeLine>>} */
     const read = (filter, wanted) =>
       listStocktakeLines(stocktakeId, { filter }, wanted).catch(recover([400, 404], { items: [], hasMore: false }));
-    const [counted] = await Promise.all([read("counted", shown), pollList("stocktakes")]);
+    const counted = await read("counted", shown);
     const others = counted.hasMore ? await Promise.all(["variance", "moved", "failed"].map((filter) => read(filter, Infinity))) : [];
     const lines = [counted, ...others].flatMap(({ items }) => items);
     // A line that is beyond those shown, and in none of the other lists, agrees with the records.

@@ -5,7 +5,6 @@ import { h } from "../../shared/elements.js";
 import { randomHex } from "../../shared/ids.js";
 import { notify } from "../../shared/store-toast.js";
 import { stocktakePath } from "../data/store-api.js";
-import { isStreamed } from "../data/store-copy.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
 import { staffName } from "../data/store-staff.js";
 import { text } from "../messages/messages-counting.js";
@@ -53,9 +52,9 @@ export const statusReport = (stocktake, status) => ({
   done: () => reported.set(stocktake.stocktakeId, status),
 });
 
-/** @type {(stocktake: Stocktake, status: Status) => void} Below model version 8, the cluster keeps no counters. */
+/** @type {(stocktake: Stocktake, status: Status) => void} */
 export function reportStatus(stocktake, status) {
-  if (!isStreamed() || ownStatus(stocktake) === status) return;
+  if (ownStatus(stocktake) === status) return;
   const { write, done } = statusReport(stocktake, status);
   enqueue(write()).stored.then(done, (error) => notify(error.message, "bad"));
 }

@@ -8,7 +8,7 @@ import { url } from "../../shared/navigation.js";
 import { countedRemark, noteDateInputs } from "../../shared/note-date.js";
 import { nodeTimeMs } from "../data/store-clock.js";
 import { request } from "../data/store-connection.js";
-import { copy, hasShopFloorFeatures } from "../data/store-copy.js";
+import { copy } from "../data/store-copy.js";
 import { button } from "../store-dom.js";
 import { InvalidInput } from "./store-fields.js";
 
@@ -67,5 +67,5 @@ export function noteDateField(delivery) {
   function done() {
     previous = delivery && read() ? { delivery, date: date.value, time: time.value, savedMs: Date.now() } : null;
   }
-  return { element: hasShopFloorFeatures() && h("div", {}, opener, fields), read, mark, withPreview, saved, done };
+  return { element: h("div", {}, opener, fields), read, mark, withPreview, saved, done };
 }

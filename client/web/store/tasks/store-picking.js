@@ -10,21 +10,20 @@ import { amount, times, unitOf } from "../data/store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { changed, copy, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
+import { changed, copy } from "../data/store-copy.js";
 import { basisOf } from "../data/store-decision.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
 import { orders, requestedUnits } from "../data/store-records.js";
 import { addedBy, lineOf, othersOnly, withReport } from "../data/store-reports.js";
 import { stopOf } from "../data/store-stops.js";
 import { onHandWithUnsent } from "../data/store-unsent.js";
-import { batch, byStaff, conditions, dated, fact, randomId, takesBlockedUnits } from "../data/store-write.js";
+import { batch, BY_STAFF, dated, fact, randomId, takesBlockedUnits } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { itemName, notice, userText } from "../store-dom.js";
 import { orderWarnings, stopText, stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
 import { sameGoodsField } from "./store-same-goods.js";
 import { openSheet } from "./store-sheet.js";
-import { countCommand } from "./store-tasks.js";
 
 /**
  * @typedef {import("../data/store-api.js").Order} Order
@@ -110,9 +109,8 @@ function withLines(order, change) {
   return { ...order, lines, ready: isReady ? [{ storeId: copy.store, readyAt: readySince(order) ?? now() }] : [] };
 }
 
-/** @type {(order: Order, lines: object[]) => object | false} */
-export const pickCommand = ({ orderId, holdId }, lines) =>
-  hasShopFloorFeatures() && { op: "pickOrder", orderId, lines, ifHoldId: isStreamed() ? undefined : holdId };
+/** @type {(order: Order, lines: object[]) => object} */
+export const pickCommand = ({ orderId }, lines) => ({ op: "pickOrder", orderId, lines });
 
 /** @param {Order} order */
 function forgetDraft(order) {
@@ -266,7 +264,7 @@ export function handOver(seen) {
         reserved: line.reserved - qty,
         confirmed: line.confirmed + qty,
         picked: Math.max(0, picked(order, line) - qty),
-        ...(pairsReports() && withReport(line, lineOf({ lines: given }, line)?.qty ?? 0)),
+        ...withReport(line, lineOf({ lines: given }, line)?.qty ?? 0),
       };
     }
     return {
@@ -275,8 +273,9 @@ export function handOver(seen) {
         orderId,
         fulfillmentId: randomId(),
         lines: given,
-        ...conditions({ ifHoldId, ifOpenQty }),
-        ...byStaff(),
+        ifHoldId,
+        ifOpenQty,
+        ...BY_STAFF,
         ...dated(),
       }),
       effects: { orders: [withLines(order, rest)] },
@@ -374,9 +373,7 @@ export function emptyShelfFields({ itemId, reserved }, index, found) {
       if (!isOn()) return false;
       const [counted, reason] = [(found() ?? 0) + others.read(), REASONS.SHORT_PICK];
       // As an event, the count stands even if the order has changed.
-      return isStreamed()
-        ? fact("COUNT", { itemId, counted, occurredAt: startedAt, reason })
-        : countCommand(itemId, counted, startedAt, reason);
+      return fact("COUNT", { itemId, counted, occurredAt: startedAt, reason });
     },
     summary: () => isOn() && text.countedInstead({ goods: units((found() ?? 0) + others.read(), itemId), qty: amount(onHand, itemId) }),
   };
@@ -419,7 +416,7 @@ export function shortPick(caller, order) {
       if (short.length === 0) throw new InvalidInput(text.lowerNumber(), firstInput);
       const uncounted = short.find(({ line, shelf }) => !shelf.isOn() && !stopOf(line.itemId));
       if (cancel.input.checked && uncounted) throw new InvalidInput(text.correctStock(), uncounted.shelf.checkbox);
-      const isNews = hasShopFloorFeatures() && entries.some(({ line, found }) => found.read() !== (line.picked ?? 0));
+      const isNews = entries.some(({ line, found }) => found.read() !== (line.picked ?? 0));
       if (!isNews && !hasBegun && !cancel.input.checked && short.every(({ shelf }) => !shelf.isOn()))
         throw new InvalidInput(text.changesNothing(), firstInput);
       const missing = short.map((entry) => part(entry.line, entry.missing()));
@@ -430,7 +427,7 @@ export function shortPick(caller, order) {
         refundId: randomId(),
         lines: missing,
         reason: REASONS.SHORT_PICK,
-        ...(isStreamed() ? { ifVersion: order.version } : conditions({ ifHoldId, ifOpenQty })),
+        ...(order.version === undefined ? { ifHoldId, ifOpenQty } : { ifVersion: order.version }),
       };
       /** @param {Line} line */
       function after(line) {

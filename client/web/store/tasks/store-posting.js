@@ -6,14 +6,13 @@ import { h } from "../../shared/elements.js";
 import { errorText } from "../../shared/errors.js";
 import { parseNumber } from "../../shared/locale.js";
 import { amount, totalAmount, unitOf, unitsOf } from "../data/store-amounts.js";
-import { listStocktakeLines, recover, stocktakePath } from "../data/store-api.js";
+import { listStocktakeLines, stocktakePath } from "../data/store-api.js";
 import { nameOf } from "../data/store-catalog.js";
 import { isOnline, request } from "../data/store-connection.js";
-import { copy, isStreamed } from "../data/store-copy.js";
+import { copy } from "../data/store-copy.js";
 import { waiting } from "../data/store-outbox.js";
 import { stocktakes } from "../data/store-records.js";
 import { catchUp } from "../data/store-sync.js";
-import { unchanged } from "../data/store-write.js";
 import { text } from "../messages/messages-posting.js";
 import { itemName, notice } from "../store-dom.js";
 import { statusReport, unfinishedNames } from "./store-counters.js";
@@ -179,9 +178,8 @@ export function postStocktake(stocktake) {
   const [{ stocktakeId }, name] = [stocktake, stocktakeName(stocktake)];
   async function form() {
     if (waiting().some(({ effects }) => effects?.tally?.stocktakeId === stocktakeId)) throw new Error(text.unsent());
-    // During an upgrade, a node may not know this filter yet.
-    const readSuperseded = listStocktakeLines(stocktakeId, { filter: "superseded" }, Infinity).catch(recover([400], { items: [] }));
-    const [review, { items }] = await Promise.all([readReview(stocktake), readSuperseded, catchUp("stocktakes")]);
+    const readSuperseded = listStocktakeLines(stocktakeId, { filter: "superseded" }, Infinity);
+    const [review, { items }] = await Promise.all([readReview(stocktake), readSuperseded, catchUp()]);
     const others = stocktakes().filter((other) => other.status === "OPEN" && other.stocktakeId !== stocktakeId);
     const superseded = items.filter(({ tallies }) => tallies.length > 0);
     const zeroing = zeroingField(stocktake, review);
@@ -200,7 +198,7 @@ export function postStocktake(stocktake) {
       const effects = { stocktakes: [{ ...stocktake, status: "POSTING", submitted: false }] };
       return {
         path: `${stocktakePath(stocktakeId)}/post`,
-        body: { uncounted: zeroing.read().rule, ...unchanged(review) },
+        body: { uncounted: zeroing.read().rule, ifVersion: review.version },
         refusals: POSTING_REFUSALS,
         effects,
         summary: text.posted({ name }),
@@ -212,7 +210,7 @@ export function postStocktake(stocktake) {
       zeroing.summary,
       superseded.length > 0 && notice(text.superseded(namesOf(superseded))),
       others.length > 0 && notice(text.alsoOpen({ names: others.map(stocktakeName).join("; ") })),
-      isStreamed() ? h("p", { class: "s-hint" }, text.lateKept()) : notice(text.lateRefused()),
+      h("p", { class: "s-hint" }, text.lateKept()),
       ...zeroing.elements,
     ];
     async function isCurrent() {
@@ -236,7 +234,7 @@ export function postLateTallies(stocktake) {
       confirmation?.check();
       return {
         path: `${stocktakePath(stocktake.stocktakeId)}/post-late`,
-        body: unchanged({ version }),
+        body: { ifVersion: version },
         refusals: POSTING_REFUSALS,
         summary: text.posted({ name }),
       };

@@ -7,13 +7,12 @@ import { REASONS } from "../../shared/store-reasons.js";
 import { amount, times, totalAmount } from "../data/store-amounts.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { request } from "../data/store-connection.js";
-import { copy, datesShortfalls, hasShopFloorFeatures, isStreamed, pairsReports } from "../data/store-copy.js";
+import { copy } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
 import { transfers } from "../data/store-records.js";
 import { allocate, othersOnly, withReport } from "../data/store-reports.js";
-import { batch, byStaff, conditions, dated, randomId, unchanged } from "../data/store-write.js";
+import { batch, BY_STAFF, dated, randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-receipts.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
@@ -49,8 +48,8 @@ const receipt = ({ line, paired, added }, occurredAt) => ({
   transferId: line.transferId,
   qty: paired + added,
   allowExcess: added > line.inTransit || undefined,
-  ...conditions({ ifOpenQty: line.inTransit + othersOnly(line) }),
-  ...byStaff(),
+  ifOpenQty: line.inTransit + othersOnly(line),
+  ...BY_STAFF,
   ...dated(occurredAt),
 });
 
@@ -59,28 +58,18 @@ const closure = ({ transferId, version }, missing, occurredAt) => ({
   op: "closeTransfer",
   transferId,
   reason: REASONS.DID_NOT_ARRIVE,
-  ...conditions({ ifOpenQty: missing }),
-  ...unchanged({ version }),
-  occurredAt: datesShortfalls() ? occurredAt : undefined,
+  ifOpenQty: missing,
+  ifVersion: version,
+  occurredAt,
 });
 
 /**
- * An older cluster takes no conditions, so its transfers are read again.
- * @param {Transfer[]} lines
- */
-const areCurrent = async (lines) =>
-  hasShopFloorFeatures() ||
-  (
-    await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))
-  ).every(Boolean);
-
-/**
- * The lines as they are now, where the copy is live.
+ * The lines as they are now.
  * @param {Transfer[]} lines
  */
 function latest(lines) {
   const open = new Map(transfers().map((line) => [line.transferId, line]));
-  return isStreamed() ? lines.map((line) => open.get(line.transferId) ?? { ...line, inTransit: 0 }) : lines;
+  return lines.map((line) => open.get(line.transferId) ?? { ...line, inTransit: 0 });
 }
 
 /** @param {Transfer[]} lines Only the user can tell whether a colleague has just received the same goods or others. */
@@ -111,7 +100,7 @@ function bookArrival(arrival, isClosed, occurredAt) {
     received: line.received + added,
     inTransit: isClosed ? 0 : rest,
     version: undefined,
-    ...(pairsReports() && withReport(line, qty)),
+    ...withReport(line, qty),
   };
   return {
     commands: [qty > 0 && receipt(arrival, occurredAt), isClosed && rest > 0 && closure(qty > 0 ? after : line, rest, occurredAt)],
@@ -141,7 +130,6 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       scanned,
       value: transfer.inTransit,
       min: 0,
-      max: hasShopFloorFeatures() ? undefined : expected,
     });
     const same = sameGoodsField("goods", () => latest(lines), { same: text.sameGoods(), further: text.furtherGoods() });
     let isSuggested = scanned === undefined;
@@ -193,7 +181,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       const goods = units(qty.read(), itemId);
       if (haveChanged(lines)) {
         // The copy drops a line that has ended, and with it who has reported its goods.
-        const mayPair = same.peek() > 0 || (pairsReports() && latest(lines).some(({ inTransit }) => inTransit === 0));
+        const mayPair = same.peek() > 0 || latest(lines).some(({ inTransit }) => inTransit === 0);
         const change = text.changedMeanwhile({ ...some(unitsInTransit(latest(lines))), goods });
         return mayPair ? `${change} ${text.exceptReported()}` : change;
       }
@@ -214,7 +202,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       blocked < lines.length && damaged.element,
       date.element,
     ];
-    return { body, onInput, question, write, savesOnNextItem, saved: date.saved, done: date.done, isCurrent: () => areCurrent(lines) };
+    return { body, onInput, question, write, savesOnNextItem, saved: date.saved, done: date.done };
   }
   openSheet({ title: text.receiveTitle(), subject: nameOf(itemId), submit: text.receive(), form });
 }
@@ -232,7 +220,7 @@ export function endDelivery(reference, lines, ending) {
       "rest",
       text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }),
     );
-    const isDatable = isReceived || (Boolean(lines[0].fromStoreId) && datesShortfalls());
+    const isDatable = isReceived || Boolean(lines[0].fromStoreId);
     const date = noteDateField(isDatable ? deliveryId(lines[0]) : undefined);
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
     const total = () => text.total({ count: chosen().length, units: totalAmount(chosen(), (line) => line.inTransit) });
@@ -277,7 +265,7 @@ export function endDelivery(reference, lines, ending) {
       short.length > 0 && rest.element,
       isDatable && date.element,
     ];
-    const isCurrent = async () => !haveChanged(lines) && areCurrent(lines);
+    const isCurrent = async () => !haveChanged(lines);
     return { body, onInput, question, write, isCurrent, saved: date.saved, done: date.done };
   }
   const title = isReceived ? text.receiveAll() : text.recordMissing();
@@ -310,7 +298,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
         reference: paper.read() || undefined,
         eventId: randomId(),
         occurredAt: date.read() ?? now(),
-        ...byStaff(),
+        ...BY_STAFF,
       };
       // Of two arrivals of a new item, the second must not create the row again.
       const isNew = !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));

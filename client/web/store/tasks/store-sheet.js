@@ -31,7 +31,7 @@ import { undoAction } from "./store-undo.js";
  * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
  * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
  * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
- *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
+ *   conditions cannot: a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
  * @property {(response: any) => string | Promise<string>} [saved] Adds to the message that confirms the write.
  * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
  * @property {() => void} [done] Runs once the write is saved or queued, or a form without one is confirmed.

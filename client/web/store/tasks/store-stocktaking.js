@@ -11,7 +11,7 @@ import { decimalsOf } from "../data/store-amounts.js";
 import { stocktakePath } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
-import { BLIND_VERSION, copy, entryOf } from "../data/store-copy.js";
+import { copy, entryOf } from "../data/store-copy.js";
 import { nameKey } from "../data/store-directory.js";
 import { enqueue } from "../data/store-outbox.js";
 import { stocktakes } from "../data/store-records.js";
@@ -113,7 +113,7 @@ export function startStocktake() {
     }
     const intro = h("p", {}, text.startHint());
     return {
-      body: [intro, name.element, category && category.element, prefix.element, copy.status.modelVersion >= BLIND_VERSION && blind.element],
+      body: [intro, name.element, category && category.element, prefix.element, blind.element],
       onInput: () => (prefix.element.hidden = Boolean(category?.select.value)),
       write,
       done: () => navigate(address({ store: copy.store, tab: "count", stocktake: stocktakeId })),

@@ -11,7 +11,7 @@ import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
 import { onHandWithUnsent, unsentRequestedUnits } from "../data/store-unsent.js";
-import { batch, conditions, dated, randomId, recordId } from "../data/store-write.js";
+import { batch, dated, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
@@ -186,7 +186,7 @@ export function endBlock(block, line, ending) {
           op,
           holdId: block.holdId,
           lines: [{ storeId, itemId, qty: qty.read() }],
-          ...conditions({ ifOpenQty: reserved }),
+          ifOpenQty: reserved,
           ...details?.read(),
           ...(isLeaving ? dated(date.read()) : {}),
         }),

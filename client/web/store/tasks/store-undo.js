@@ -2,7 +2,6 @@
 // The Undo button beside a write's confirmation. `store-reversal` undoes a movement from the history.
 
 import { notify } from "../../shared/store-toast.js";
-import { hasShopFloorFeatures } from "../data/store-copy.js";
 import { hasInverse } from "../data/store-inverse.js";
 import { discard, enqueue, undoOutcome, withdraw } from "../data/store-outbox.js";
 import { text } from "../messages/messages-outbox.js";
@@ -13,7 +12,7 @@ import { text } from "../messages/messages-outbox.js";
  */
 export function undoAction(write, ticket) {
   const { summary } = write;
-  if (!hasShopFloorFeatures() || !hasInverse(write)) return null;
+  if (!hasInverse(write)) return null;
   const sayWaiting = () => notify(text.undoWaiting({ summary }), "good");
   const undo = async () => {
     let undone = undoOutcome(ticket.id);

@@ -103,13 +103,6 @@ export function startDevices() {
   );
   document.addEventListener("visibilitychange", refresh);
   void refresh();
-  void offerSupportedRoles();
-}
-
-/** Below model version 8 every device has the stock role. */
-async function offerSupportedRoles() {
-  const status = await ask("/cluster").catch(() => null);
-  if (status?.modelVersion < 8) fill(byId("device-role"), h("option", { value: "stock" }, "stock (floor needs model version 8)"));
 }
 
 /**
@@ -130,8 +123,7 @@ async function enrol(event) {
   hideCode();
   say("Creating the code…", "wait");
   const [storeId, name] = [input("device-store").value.trim(), input("device-name").value.trim()];
-  // A request without a role means stock, also to an older release.
-  const role = input("device-role").value === "stock" ? undefined : input("device-role").value;
+  const role = input("device-role").value;
   try {
     // It needs no idempotency key, because a retry replaces an enrolment that was never redeemed.
     const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name, storeId, role }) };

@@ -22,10 +22,7 @@ const stateTag = ({ tradingState }) =>
  */
 export async function readOffSaleTags() {
   /** @type {OffSale} */
-  const { itemIds, stores } = await ask(PATH).catch((/** @type {{ status?: number }} */ error) =>
-    // During an upgrade, a node may not have the route.
-    error.status === 404 ? { itemIds: [], stores: [] } : Promise.reject(error),
-  );
+  const { itemIds, stores } = await ask(PATH);
   return ({ storeId, itemId }) => [
     ...(itemIds.includes(itemId) ? [h("span", { class: "tag", "data-state": "bad" }, "sale stopped")] : []),
     ...stores.filter((store) => store.storeId === storeId).map(stateTag),

@@ -16,12 +16,6 @@ export const text = messages({
     es: "Si está desactivado, un ID de tienda mal escrito en un archivo o una caja crea una tienda nueva.",
     pt: "Se estiver desativado, um ID de loja errado em um arquivo ou caixa cria uma nova loja.",
   },
-  receiptNotices: { en: "Notices about doubtful receipts", es: "Avisos de recepciones dudosas", pt: "Avisos de recebimentos duvidosos" },
-  receiptNoticesHint: {
-    en: "Turn them off if the stores do their daily counts, which find the same mistakes.",
-    es: "Desactívelos si las tiendas hacen sus conteos diarios, que detectan los mismos errores.",
-    pt: "Desative-os se as lojas fazem as contagens diárias, que encontram os mesmos erros.",
-  },
   timeToPay: { en: "Time to pay for an order", es: "Plazo para pagar un pedido", pt: "Prazo para pagar um pedido" },
   timeToPayHint: {
     en: "An unpaid order then expires, and its units go on sale again. It applies to new orders that have no time of their own.",

@@ -3,7 +3,7 @@
 
 import { listOf } from "../../data/sources.js";
 import { differingOrPaused } from "../../data/tills.js";
-import { hasVersion9, hasVersion10, may, requiredStore } from "../../data/viewer.js";
+import { may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
 import { text as orders } from "../../messages/messages-office-order-history.js";
 import { text as tills } from "../../messages/messages-office-tills.js";
@@ -60,7 +60,7 @@ export function attentionLists(query) {
         ...balanceColumns(),
       ],
     },
-    hasVersion10() && {
+    {
       ...orderList(),
       name: "payments",
       title: orders.paymentsDue(),
@@ -78,7 +78,7 @@ export function attentionLists(query) {
       source: listOf("/orders", "orders", { status: "REFUND_DUE", storeId }),
       hasStoreFilter: true,
     },
-    hasVersion9() && {
+    {
       ...orderList({ showsHeld: true }),
       name: "held-refunds",
       title: text.heldRefunds(),
@@ -131,7 +131,7 @@ export function attentionLists(query) {
         },
       ],
     },
-    hasVersion9() && {
+    {
       name: "tills",
       title: tills.attention(),
       summary: tills.attentionSummary(),

@@ -9,7 +9,6 @@ import { problemText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
 import { storeName } from "../../data/stores.js";
 import { UNEXPLAINED_STOCK, WRITE_BACK_PAUSED } from "../../data/tills.js";
-import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
 import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -168,13 +167,13 @@ export function groupActions(group, known, store, listUrl, proposesEvents) {
   }
 
   return [
-    isUnknown && (!itemId || hasVersion8()) && settling("map", text.map(), text.mapExplained({ goods }), mapping),
-    isUnknown && hasVersion8() && settling("create", text.create(), text.createExplained({ goods })),
-    isUnknown && hasVersion8() && settling("untrack", text.untrack(), text.untrackExplained({ goods })),
+    isUnknown && settling("map", text.map(), text.mapExplained({ goods }), mapping),
+    isUnknown && settling("create", text.create(), text.createExplained({ goods })),
+    isUnknown && settling("untrack", text.untrack(), text.untrackExplained({ goods })),
     isBookable && cause === "event_exists" && settling("as-new", text.asNew(), text.asNewExplained()),
     isBookable && settling("replay", text.replay(), text.replayExplained()),
     isFailure && !isBookable && confirming("redeliver", text.redeliver(), text.redeliverExplained(), redeliver),
-    hasDifferences && hasVersion9() && settling("book", tills.book(), tills.bookExplained()),
+    hasDifferences && settling("book", tills.book(), tills.bookExplained()),
     // Each of these warnings needs an approval of its own.
     (isFailure || cause !== WRITE_BACK_PAUSED) &&
       confirming(

@@ -10,7 +10,7 @@ import { at, request } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
@@ -78,7 +78,6 @@ function holders(row) {
   const held = (/** @type {Hold} */ hold) => heldUnits(hold, row);
   /** @param {Hold} block */
   const returnAction = (block) =>
-    hasVersion9() &&
     may.stock(storeId) &&
     dialogAction("return-block", goods.returnToSupplier(), () => openBlockReturn(block, { storeId, itemId, qty: held(block) }));
   return listCard({
@@ -113,9 +112,7 @@ export async function balanceScreen({ ids: [store, named] }) {
   await loadItems([item]);
   const history = listOf(at`/inventory/${store}/items/${item}/movements`, "movements", { before: row.lastSeq + 1 }, "before");
   /** @type {Transfer[]} */
-  const requests = hasVersion9()
-    ? await readAll(listOf("/transfers", "transfers", { storeId: store, itemId: item, status: "REQUESTED" }), Infinity)
-    : [];
+  const requests = await readAll(listOf("/transfers", "transfers", { storeId: store, itemId: item, status: "REQUESTED" }), Infinity);
   const requested = requests.filter(({ fromStoreId }) => fromStoreId === store).reduce((total, { qty }) => total + qty, 0);
   const [status, { records }, movements, held, incoming, requestList, stop] = await Promise.all([
     request(at`/stores/${store}`),
@@ -141,7 +138,7 @@ export async function balanceScreen({ ids: [store, named] }) {
   ]);
   const actions = [
     actionLink(itemUrl(item), text.inEveryStore()),
-    hasVersion9() && may.stock(store) && actionLink(url("/supplier-orders/return", { item, store }), goods.returnToSupplier()),
+    may.stock(store) && actionLink(url("/supplier-orders/return", { item, store }), goods.returnToSupplier()),
     may.floor() && actionLink(url("/transfers/new", { item, to: store }), common.newTransfer()),
   ];
   const chart = card(text.onHandOverTime(), balanceChart(records, item) ?? hint(text.noChanges()));

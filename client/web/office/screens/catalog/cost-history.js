@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
 import { at, find, write } from "../../data/client.js";
 import { problemText, staleError } from "../../data/failures.js";
-import { hasVersion10, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -75,7 +75,7 @@ function openCorrection({ itemId, name, codes, components, unit, version }, cost
 export async function costHistoryCard(entry) {
   const costs = costsOf(entry);
   const mayCorrect = may.editCatalog() && !entry.mergedInto;
-  if (!hasVersion10() || costs.length < (mayCorrect ? 1 : 2)) return null;
+  if (costs.length < (mayCorrect ? 1 : 2)) return null;
   return listCard({
     name: "costs",
     title: text.costHistory(),

@@ -3,7 +3,6 @@
 
 import { h } from "../../../shared/elements.js";
 import { folded } from "../../data/stores.js";
-import { hasVersion10 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, localTime, newId, optional } from "../../parts/fields.js";
@@ -105,9 +104,9 @@ export function detailFields(entry, categories) {
   const category = input("category", { value: entry.category, list: suggestions.id, maxlength: 120 });
   const supplier = input("supplier", { value: entry.supplier, maxlength: 120 });
   const [attributes, cost] = [attributeFields(entry.attributes ?? {}), costFields(entry)];
-  const date = hasVersion10() ? costDateField() : null;
+  const date = costDateField();
   function readCost() {
-    const [amount, costFrom] = [cost.read(), date?.read()];
+    const [amount, costFrom] = [cost.read(), date.read()];
     if (costFrom && !amount) throw new InputError(text.costNeeded(), cost.control);
     return { cost: amount, costFrom };
   }
@@ -124,7 +123,7 @@ export function detailFields(entry, categories) {
     field(common.supplier(), supplier),
   );
   return {
-    elements: [names, cost.element, ...(date ? [date.element] : []), ...attributes.elements],
+    elements: [names, cost.element, date.element, ...attributes.elements],
     read: () => ({ category: readCategory(), supplier: optional(supplier) ?? null, attributes: attributes.read(), ...readCost() }),
     showUnit: cost.showUnit,
   };

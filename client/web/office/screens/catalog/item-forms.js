@@ -7,10 +7,7 @@ import { parseNumber } from "../../../shared/locale.js";
 import { RequestError } from "../../../shared/transport.js";
 import { categoryNames, decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
-import { staleError } from "../../data/failures.js";
-import { isUnchanged } from "../../data/precondition.js";
 import { allStores, matchStore, storeName } from "../../data/stores.js";
-import { hasVersion8, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field, input, optional, quantityInput, select, storeInput } from "../../parts/fields.js";
@@ -91,35 +88,35 @@ function entryFields(entry, categories) {
   unit.addEventListener("change", () => (keepChoice.hidden = unit.value === current || !entry.itemId));
   const untracking = Object.assign(banner("warn", text.untrackWarning()), { hidden: true });
   tracked.addEventListener("change", () => (untracking.hidden = tracked.checked || !entry.itemId));
-  const version8 = hasVersion8()
-    ? [field(common.unit(), unit), keepChoice, choice(tracked, text.tracked(), text.trackedHint()), untracking]
-    : [];
-  const details = hasVersion9() ? detailFields(entry, categories) : null;
-  unit.addEventListener("change", () => details?.showUnit(units[Number(unit.value)]));
+  const details = detailFields(entry, categories);
+  unit.addEventListener("change", () => details.showUnit(units[Number(unit.value)]));
   const read = () => ({
-    ...details?.read(),
+    ...details.read(),
     name: optional(name),
     codes: codes.read(),
     components: entry.components,
-    ...(hasVersion8() && {
-      unit: units[Number(unit.value)],
-      tracked: tracked.checked,
-      keepQuantities: keeps.checked && !keepChoice.hidden,
-      ifVersion: entry.version,
-    }),
+    unit: units[Number(unit.value)],
+    tracked: tracked.checked,
+    keepQuantities: keeps.checked && !keepChoice.hidden,
+    ifVersion: entry.version,
   });
   return {
-    elements: [field(common.name(), name), ...codes.elements, ...version8, ...(details?.elements ?? [])],
+    elements: [
+      field(common.name(), name),
+      ...codes.elements,
+      field(common.unit(), unit),
+      keepChoice,
+      choice(tracked, text.tracked(), text.trackedHint()),
+      untracking,
+      ...details.elements,
+    ],
     read,
     unit: () => units[Number(unit.value)],
   };
 }
 
-/** @type {(attempt: import("../../parts/forms.js").Attempt, item: string, body: object, version?: number | null) => Promise<void>} */
-async function put({ key }, item, body, version) {
-  const readVersion = async () => (await find(at`/catalog/${item}`))?.version ?? 0;
-  // Below model version 8 the cluster cannot check the condition, so the page does, a moment earlier.
-  if (!hasVersion8() && !(await isUnchanged({ key }, version, readVersion))) throw staleError();
+/** @type {(key: string, item: string, body: object) => Promise<void>} */
+async function put(key, item, body) {
   await write(key, "PUT", at`/catalog/${item}`, body).catch(async (error) => {
     if (error instanceof RequestError && error.code === "code_in_use") await loadItems([error.problem.itemId]);
     throw error;
@@ -133,7 +130,7 @@ export async function openEditItem(entry) {
   async function act(/** @type {import("../../parts/forms.js").Attempt} */ attempt) {
     const body = fields.read();
     questions.ask(replacedCosts(entry, body));
-    await put(attempt, entry.itemId, body, entry.version);
+    await put(attempt.key, entry.itemId, body);
     return { message: text.saved() };
   }
   openDialog(text.editItem({ item: nameOf(entry.itemId) }), { content: [fields.elements, questions.element], submit: common.save(), act });
@@ -166,12 +163,7 @@ export async function openNewItem() {
     if (opening === null) throw new InputError(common.badQuantity({ label: common.onHand(), example: 12 }), qty);
     if (opening > 0 && !storeId) throw new InputError(text.stockNeedsStore(), store);
     const version = created === item ? (await find(at`/catalog/${item}`))?.version : 0;
-    await put(
-      { ...attempt, key: `${attempt.key}-${version}` },
-      item,
-      hasVersion8() ? { ...body, ifVersion: version } : body,
-      version,
-    ).catch((error) => {
+    await put(`${attempt.key}-${version}`, item, { ...body, ifVersion: version }).catch((error) => {
       throw error instanceof RequestError && ["version_conflict", "record_changed", "item_merged"].includes(error.code)
         ? new InputError(text.idInUse({ item }), id)
         : error;

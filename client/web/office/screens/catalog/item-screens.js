@@ -9,10 +9,9 @@ import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
 import { amount, attributesOf, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
-import { lowStockTitle } from "../../data/low-stock.js";
 import { arrayOf, listOf } from "../../data/sources.js";
 import { fewStores, storeName } from "../../data/stores.js";
-import { hasVersion8, hasVersion9, hasVersion10, may, seesCosts, viewer } from "../../data/viewer.js";
+import { may, seesCosts, viewer } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as homeText } from "../../messages/messages-office-home.js";
@@ -71,7 +70,7 @@ export const catalogList = (source, showsStock = false) => ({
     ...itemColumns((/** @type {CatalogItem} */ { itemId }) => itemId),
     showsStock && quantityColumn(common.onHand(), (/** @type {CatalogItem} */ { onHand }) => onHand),
     { title: text.barcodes(), value: ({ codes }) => codes.map(({ code }) => code).join(" ") },
-    ...(hasVersion9() ? detailColumns() : []),
+    ...detailColumns(),
     { title: common.notes(), show: (entry) => [entry.unit ? badge(entry.unit.name) : null, ...badgesOf(entry)] },
   ],
 });
@@ -93,7 +92,7 @@ export async function itemsScreen({ query }) {
   const isLow = query.get("view") === "low";
   const views = tabs([
     ["/items", text.catalog(), !isLow],
-    ["/items?view=low", lowStockTitle(), isLow],
+    ["/items?view=low", homeText.lowOrSoldOut(), isLow],
   ]);
   if (isLow)
     return page(
@@ -103,20 +102,15 @@ export async function itemsScreen({ query }) {
       await lowStockList(query.get("store") ?? ""),
     );
   const [, name, value] = /^([^=]+?)\s*=\s*(.*)$/.exec(query.get("attribute") ?? "") ?? [];
-  const details = hasVersion9() && {
+  const source = listOf("/catalog", "items", {
     category: query.get("category"),
     supplier: query.get("supplier"),
     attribute: name && `${name}=${value}`,
     stopped: query.has("stopped"),
     uncataloged: true,
-  };
-  const filters = [
-    // Bookmarks of release 0.4 have this parameter.
-    query.has("q") && textFilter("q", text.nameContains(), query, { type: "search" }),
-    ...(hasVersion9() ? await detailFilters(query) : []),
-  ];
-  const source = listOf("/catalog", "items", { q: query.get("q"), ...details, withOnHand: hasVersion10() });
-  const list = await listCard({ ...catalogList(source, hasVersion10()), title: text.catalog(), filters });
+    withOnHand: true,
+  });
+  const list = await listCard({ ...catalogList(source, true), title: text.catalog(), filters: await detailFilters(query) });
   const actions = [may.editCatalog() && dialogAction("add-item", common.addItem(), openNewItem, "primary")];
   return page(common.items(), { actions }, views, query.has("attribute") && !name && banner("warn", text.badAttributeFilter()), list);
 }
@@ -150,7 +144,6 @@ export async function itemScreen({ ids: [itemId], query }) {
     isStocked && may.stock() && dialogAction("add-to-store", text.addToStore(), () => openAddToStore(entry)),
     isStocked && may.floor() && actionLink(url("/transfers/new", { item: itemId }), common.newTransfer()),
     may.editCatalog() &&
-      hasVersion8() &&
       !isKit &&
       (!target || first.records.length > 0) &&
       dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),

@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
-import { hasVersion10, may, seesChain, viewer } from "../../data/viewer.js";
+import { may, seesChain, viewer } from "../../data/viewer.js";
 import { launchText as text, text as trading } from "../../messages/messages-office-trading.js";
 import { InputError, field, input, localTime, optional, quantityInput } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
@@ -59,7 +59,7 @@ const openEnd = (item) =>
   });
 
 /** @param {CatalogItem} entry */
-const mayChange = ({ mergedInto }) => hasVersion10() && may.editCatalog() && !mergedInto;
+const mayChange = ({ mergedInto }) => may.editCatalog() && !mergedInto;
 
 /** @param {CatalogItem} entry An existing launch has its actions in its card. */
 export const launchAction = (entry) => mayChange(entry) && !entry.launch && dialogAction("set-launch", text.plan(), () => openSet(entry));

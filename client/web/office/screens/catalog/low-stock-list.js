@@ -1,7 +1,7 @@
 // @ts-check
 // The list of low stock, which is the second tab of Items.
 
-import { lowStockRows, lowStockTitle } from "../../data/low-stock.js";
+import { lowStockRows } from "../../data/low-stock.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-home.js";
 import { text as stock } from "../../messages/messages-office-stock.js";
@@ -15,7 +15,7 @@ import { balanceColumns } from "./store-screens.js";
 export const lowStockList = async (store) =>
   listCard({
     name: "low-stock",
-    title: lowStockTitle(),
+    title: text.lowOrSoldOut(),
     about: text.lowAbout(),
     empty: text.noneLow(),
     source: await lowStockRows(store),

@@ -7,7 +7,6 @@ import { at, request, write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, choice, field, radio } from "../../parts/fields.js";
@@ -100,15 +99,14 @@ export function openMerge({ itemId, version, mergedInto }) {
   const picker = itemPicker();
   const add = Object.assign(radio("balances", "ADD"), { required: true });
   const keep = radio("balances", "KEEP");
-  // Below that version, a node may be of a release without the route.
-  const preview = hasVersion9() ? mergePreview(itemId) : null;
-  picker.control.addEventListener("input", () => preview?.clear());
-  picker.control.addEventListener("item-picked", async () => preview?.load((await picker.read()).itemId));
-  if (mergedInto) preview?.load(mergedInto);
+  const preview = mergePreview(itemId);
+  picker.control.addEventListener("input", () => preview.clear());
+  picker.control.addEventListener("item-picked", async () => preview.load((await picker.read()).itemId));
+  if (mergedInto) preview.load(mergedInto);
   const content = [
     hint(text.mergeExplained({ item: nameOf(itemId) })),
     !mergedInto && field(text.mergeInto(), picker.element),
-    preview?.element,
+    preview.element,
     h(
       "fieldset",
       {},
@@ -122,7 +120,7 @@ export function openMerge({ itemId, version, mergedInto }) {
     const into = mergedInto ?? (await picker.read()).itemId;
     if (into === itemId) throw new InputError(text.mergeWithItself(), picker.control);
     await checkOnce({ key }, async () => {
-      await preview?.check(into, keep.checked);
+      await preview.check(into, keep.checked);
       return true;
     });
     await write(key, "POST", at`/catalog/${itemId}/merge`, { into, balances: add.checked ? "ADD" : "KEEP", ifVersion: version });

@@ -10,7 +10,7 @@ import { isStopped } from "../../data/off-sale.js";
 import { isUnchanged } from "../../data/precondition.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { forgetStore, storeName } from "../../data/stores.js";
-import { hasVersion8, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text as trading } from "../../messages/messages-office-trading.js";
 import { text } from "../../messages/setup/messages-office-settings.js";
 import { InputError } from "../../parts/fields.js";
@@ -95,7 +95,7 @@ const openRemoveItem = ({ itemId, version }) =>
 
 /** @type {(attempt: Attempt, item: string, version: CatalogItem["version"]) => Promise<unknown>} */
 const deleteEntry = ({ key }, item, ifVersion) =>
-  write(key, "DELETE", at`/catalog/${item}`, hasVersion8() ? { ifVersion } : {}).catch((error) => {
+  write(key, "DELETE", at`/catalog/${item}`, { ifVersion }).catch((error) => {
     throw error instanceof RequestError && error.code === "unit_conflict" ? new InputError(text.itemInKit()) : error;
   });
 

@@ -8,7 +8,7 @@ import { entryOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, write } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
 import { listOf } from "../../data/sources.js";
-import { hasVersion9, may, seesChain } from "../../data/viewer.js";
+import { may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as orders } from "../../messages/messages-office-orders.js";
 import { text } from "../../messages/messages-office-trading.js";
@@ -27,7 +27,7 @@ import { itemColumns, quantityColumn, storeColumn, timeColumn } from "../../part
 const ordersUrl = (item) => at`/items/${item}/orders`;
 
 /** @param {string} item The list covers every store. */
-export const ordersLink = (item) => hasVersion9() && seesChain() && actionLink(ordersUrl(item), text.itsOrders());
+export const ordersLink = (item) => seesChain() && actionLink(ordersUrl(item), text.itsOrders());
 
 /** @param {string} item */
 function openStop(item) {
@@ -57,7 +57,7 @@ const openResume = (item) =>
 
 /** @param {CatalogItem} entry */
 export function stopSaleAction({ itemId, stopSale, mergedInto }) {
-  if (!hasVersion9() || !may.editCatalog() || mergedInto) return null;
+  if (!may.editCatalog() || mergedInto) return null;
   return stopSale
     ? dialogAction("resume-sale", text.resumeSale(), () => openResume(itemId))
     : dialogAction("stop-sale", text.stopSale(), () => openStop(itemId));

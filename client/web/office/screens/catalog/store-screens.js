@@ -7,13 +7,13 @@ import { dateTime } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at, request } from "../../data/client.js";
-import { lowStockFilter, lowStockTitle } from "../../data/low-stock.js";
 import { isStopped } from "../../data/off-sale.js";
 import { listOf } from "../../data/sources.js";
 import { rememberStores, storeList, storeName } from "../../data/stores.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
+import { text as homeText } from "../../messages/messages-office-home.js";
 import { text as counts } from "../../messages/messages-office-stocktakes.js";
 import { text as trading } from "../../messages/messages-office-trading.js";
 import { text as common, tradingStates } from "../../messages/messages-office.js";
@@ -86,21 +86,21 @@ export async function storesScreen() {
     empty: text.noStores(),
     columns: [
       storeColumn((/** @type {Store} */ { storeId }) => storeId),
-      ...(hasVersion9() ? recordColumns() : []),
+      ...recordColumns(),
       { title: common.items(), value: ({ rows }) => rows, isNumber: true },
       { title: text.tills(), show: ({ status }) => linkBadge(status) },
       { title: text.salesUntil(), value: ({ status }) => (status?.completeThrough ? new Date(status.completeThrough) : null) },
-      ...(hasVersion9() ? tillColumns((/** @type {Store} */ { status }) => status) : []),
+      ...tillColumns((/** @type {Store} */ { status }) => status),
     ],
   });
-  const actions = [hasVersion9() && may.editCatalog() && dialogAction("add-store", trading.addStore(), openNewStore, "primary")];
+  const actions = [may.editCatalog() && dialogAction("add-store", trading.addStore(), openNewStore, "primary")];
   return page(common.stores(), { actions }, list);
 }
 
 /** @param {string} store It leads on from adding a store. */
 function emptyStoreBanner(store) {
   const steps = [
-    hasVersion9() && may.editCatalog() && dialogAction("add-store", trading.addStore(), openNewStore),
+    may.editCatalog() && dialogAction("add-store", trading.addStore(), openNewStore),
     may.stock(store) && actionLink("/upload", common.uploadFile()),
   ];
   return banner("good", setup.storeIsEmpty(), h("div", { class: "o-actions" }, steps));
@@ -116,11 +116,11 @@ export async function storeScreen({ ids: [store], query }) {
   /** @type {[string, string][]} */
   const views = [
     ["", text.allStock()],
-    ["lowStock", lowStockTitle()],
+    ["lowStock", homeText.lowOrSoldOut()],
     ["oversold", text.oversold()],
   ];
   const [filter, title] = views.find(([name]) => name === view) ?? views[0];
-  const source = listOf(path, "rows", filter === "lowStock" ? lowStockFilter() : { oversold: filter === "oversold" });
+  const source = listOf(path, "rows", filter === "lowStock" ? { lowOrSoldOut: true } : { oversold: filter === "oversold" });
   /** @type {[StoreStatus, HTMLElement, { rows: Row[] }]} */
   const [status, list, any] = await Promise.all([
     request(at`/stores/${store}`),

@@ -11,7 +11,7 @@ import { at, request, write } from "../../data/client.js";
 import { storeName } from "../../data/stores.js";
 import { decimalText } from "../../data/till-quantities.js";
 import { WRITE_BACK_PAUSED, periodOf, writeBackStates } from "../../data/tills.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text as attention } from "../../messages/messages-office-attention.js";
 import { text, writeBackHints } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -121,7 +121,7 @@ export async function tillCard(status, { showsDifferences }) {
   const { storeId, agent, writeBackPaused, lastHeartbeatAt } = status;
   if (!agent && !writeBackPaused) return null;
   const [notices, table] = await Promise.all([may.floor(storeId) ? pauseNotices(storeId) : [], differences(status, showsDifferences)]);
-  const mayChange = may.administer() && hasVersion9();
+  const mayChange = may.administer();
   const actions = [
     may.floor(storeId) && actionLink(url("/attention/notices", { store: storeId }), attention.notices()),
     mayChange && Boolean(agent?.mode) && !writeBackPaused && dialogAction("pause-write-back", text.pause(), () => openPause(status)),

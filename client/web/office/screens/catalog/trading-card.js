@@ -8,7 +8,7 @@ import { amount, nameOf } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { listOf } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as orders } from "../../messages/messages-office-orders.js";
 import { stayReasons, text } from "../../messages/messages-office-trading.js";
@@ -38,14 +38,11 @@ export function tradingCard(status) {
   const state = status.tradingState ?? "OPEN";
   const hasPause = state === "PAUSED" || Boolean(pausedFrom);
   const reopen = state === "OPEN" ? text.cancelPause() : text.reopen();
-  const recordActions = [
+  const actions = may.stock(storeId) && [
     dialogAction("rename-store", text.rename(), () => openRename(status)),
     state !== "CLOSED" && dialogAction("pause-store", hasPause ? text.changePause() : text.pause(), () => openPauseStore(status)),
     state !== "CLOSED" && dialogAction("close-store", text.closeAction(), () => openCloseStore(status)),
     (state === "CLOSED" || hasPause) && dialogAction("reopen-store", reopen, () => openReopenStore(status, reopen)),
-  ];
-  const actions = may.stock(storeId) && [
-    ...(hasVersion9() ? recordActions : []),
     status.silent && dialogAction("stop-monitoring", setup.stopMonitoring(), () => openStopMonitoring(storeId)),
     may.editCatalog() && dialogAction("remove-store", setup.removeStore(), () => openRemoveStore(storeId)),
   ];

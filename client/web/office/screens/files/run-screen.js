@@ -10,7 +10,7 @@ import { failureText } from "../../data/failures.js";
 import { runJob } from "../../data/jobs.js";
 import { listOf } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9, may, requiredStore } from "../../data/viewer.js";
+import { may, requiredStore } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -148,7 +148,7 @@ async function previewUndo(runId, element, signal) {
         : h(
             "section",
             { class: "o-card o-card-top" },
-            h("div", {}, h("h2", {}, text.undo()), hint(hasVersion9() ? text.undoExplained() : text.undoOfStockOnly())),
+            h("div", {}, h("h2", {}, text.undo()), hint(text.undoExplained())),
             action("undo", text.undo(), () => openUndo(runId, report), "primary"),
           );
     const totals = figures([
@@ -177,7 +177,7 @@ export async function runScreen({ ids: [runId], query, signal }) {
     return page(upload?.name ?? common.run(), { back: ["/upload", common.upload()] }, card(text.stillRunning(), job.progress));
   }
   // A run that has changed only the catalog has no movements.
-  const hasChanges = hasVersion9() && may.stock() && (await request(at`/runs/${runId}/changes`, { limit: 1 })).total > 0;
+  const hasChanges = may.stock() && (await request(at`/runs/${runId}/changes`, { limit: 1 })).total > 0;
   const hasMovements = await (hasChanges ? find : request)(at`/runs/${runId}`);
   const source = hasMovements ? listOf("/movements", "movements", { runId, storeId: requiredStore(query) }) : [];
   const [movements, undo] = [

@@ -2,7 +2,7 @@
 // The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
 
 import { h } from "../../../shared/elements.js";
-import { hasVersion10, hasVersion8, hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
@@ -133,7 +133,7 @@ export function uploadOptions() {
     "div",
     { class: "o-indented" },
     asOfField,
-    hasVersion8() && choice(switches["physical-count"], text.physicalCount(), text.physicalCountHint()),
+    choice(switches["physical-count"], text.physicalCount(), text.physicalCountHint()),
     choice(switches["zero-absent"], text.zeroAbsent(), text.zeroAbsentHint()),
   );
   const mode = h(
@@ -166,11 +166,11 @@ export function uploadOptions() {
       field(text.encoding(), encoding),
       field(text.sheet(), sheet),
       field(text.location(), locations, text.onePerLine()),
-      hasVersion9() && may.editCatalog() && field(text.currencyOfCosts(), currency),
-      hasVersion10() && may.editCatalog() && costDate.element,
+      may.editCatalog() && field(text.currencyOfCosts(), currency),
+      may.editCatalog() && costDate.element,
     ),
     selection.elements,
-    hasVersion8() && may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
+    may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
     duplicates.elements,
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
     choice(switches["whole-numbers"], text.wholeNumbers()),

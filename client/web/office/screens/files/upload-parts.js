@@ -4,7 +4,7 @@
 import { h } from "../../../shared/elements.js";
 import { failureText } from "../../data/failures.js";
 import { JobError } from "../../data/jobs.js";
-import { hasVersion9, settings } from "../../data/viewer.js";
+import { settings } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { failureDetails } from "../../parts/english.js";
@@ -21,7 +21,7 @@ export function uploadTabs() {
     ["/upload/transfers", text.goodsLists()],
     ["/upload/stores", common.stores()],
   ];
-  return hasVersion9() && tabs(kinds.map(([path, label]) => [path, label, path === location.pathname]));
+  return tabs(kinds.map(([path, label]) => [path, label, path === location.pathname]));
 }
 
 export function fileInput() {

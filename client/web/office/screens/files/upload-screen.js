@@ -11,7 +11,7 @@ import { at } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { JobError, runJob } from "../../data/jobs.js";
 import { sumByUnit } from "../../data/totals.js";
-import { hasVersion9, may, settings, viewer } from "../../data/viewer.js";
+import { may, settings, viewer } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, checkbox, choice, field } from "../../parts/fields.js";
@@ -129,10 +129,7 @@ export async function uploadScreen({ signal }) {
       if (signal.aborted) return void notify(outcome, "good");
       forgetItems();
       // A retry continues the run of the earlier submission, which may have changed everything already.
-      const undo =
-        report.runId && (isRetry || changesAnything(hasVersion9() ? report : { ...report, catalog: undefined }))
-          ? actionLink(at`/runs/${report.runId}`, text.undoUpload())
-          : null;
+      const undo = report.runId && (isRetry || changesAnything(report)) ? actionLink(at`/runs/${report.runId}`, text.undoUpload()) : null;
       const done = Object.assign(
         banner(report.rejected > 0 ? "warn" : "good", h("b", {}, outcome), isRetry && h("span", {}, text.totalsOfRetry()), undo),
         { role: "status" },

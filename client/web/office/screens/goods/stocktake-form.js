@@ -6,7 +6,6 @@ import { RequestError } from "../../../shared/transport.js";
 import { nameOf } from "../../data/catalog.js";
 import { at, write } from "../../data/client.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion10, hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as counts } from "../../messages/messages-office-stocktakes.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -48,9 +47,9 @@ export async function openNewStocktake(chosen, items = []) {
       field(common.store(), store.element),
       items.length > 0 &&
         choice(onlyItem, items.length > 1 ? counts.onlyListed({ count: items.length }) : counts.onlyItem({ item: nameOf(items[0]) })),
-      hasVersion9() && scopeField,
+      scopeField,
       field(text.referenceOptional(), reference),
-      hasVersion10() && choice(blind, counts.blind(), counts.blindExplained()),
+      choice(blind, counts.blind(), counts.blindExplained()),
     ],
     submit: text.openStocktake(),
     act,

@@ -4,7 +4,7 @@
 import { RequestError } from "../../../shared/transport.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -51,7 +51,7 @@ export async function amendmentScreen({ ids: [transferId] }) {
   if (!mayAmend(shipment)) throw new RequestError(403, { code: "forbidden" });
   const { header, lines, rows } = shipment;
   const onlyAdds = !may.stock();
-  const isRequest = Boolean(header.fromStoreId) && hasVersion9() && (lines.some(isRequested) || !lines.some(isOnItsWay));
+  const isRequest = Boolean(header.fromStoreId) && (lines.some(isRequested) || !lines.some(isOnItsWay));
   const date = dueDateInput(lines);
   date.readOnly = onlyAdds;
   date.required = !header.fromStoreId && !header.supplier;

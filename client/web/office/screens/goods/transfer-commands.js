@@ -77,21 +77,26 @@ export function redated(commands, lines, expectedAt) {
 const reportedOnlyByOthers = ({ reported }) => Math.max(0, Math.max(reported?.TILL ?? 0, reported?.SYSTEM ?? 0) - (reported?.STAFF ?? 0));
 
 /**
- * Books `arrived` further units. The oldest line fills first, and the last takes any excess. `closedAt` dates the loss of the rest.
- * @type {(row: ItemRow, arrived: number, options: { closesRest: boolean, reporter?: "STAFF", occurredAt?: string,
- *   closedAt?: string }) => Command[]}
+ * Books `arrived` further units. The oldest line fills first, and the last takes any excess.
+ * @type {(row: ItemRow, arrived: number, options: { closesRest: boolean, occurredAt?: string }) => Command[]}
  */
-export function receipt(row, arrived, { closesRest, reporter, occurredAt, closedAt }) {
+export function receipt(row, arrived, { closesRest, occurredAt }) {
   const open = row.lines.filter(isOnItsWay);
   let left = arrived;
   return open.flatMap((line) => {
     const added = line === open.at(-1) ? left : Math.min(left, line.inTransit);
     left -= added;
-    if (added === 0) return closesRest ? [closure(line, closedAt)] : [];
+    if (added === 0) return closesRest ? [closure(line, occurredAt)] : [];
     const paired = reportedOnlyByOthers(line);
     const rest = line.inTransit - added;
-    const fields = { qty: paired + added, ifOpenQty: paired + line.inTransit, allowExcess: rest < 0 || undefined, reporter, occurredAt };
-    const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined }, closedAt)] : [];
+    const fields = {
+      qty: paired + added,
+      ifOpenQty: paired + line.inTransit,
+      allowExcess: rest < 0 || undefined,
+      reporter: "STAFF",
+      occurredAt,
+    };
+    const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined }, occurredAt)] : [];
     return [commandOn("receiveTransfer", line, fields), ...closing];
   });
 }

@@ -82,7 +82,7 @@ export const dueAt = (lines) =>
     .sort()
     .at(0);
 
-/** @param {Transfer[]} lines Differs once any of them has changed, also below model version 9, where they have no version. */
+/** @param {Transfer[]} lines Differs once any of them has changed. */
 export const fingerprint = (lines) =>
   lines
     .filter((line) => !isCancelled(line))

@@ -4,7 +4,6 @@
 import { h } from "../../../shared/elements.js";
 import { spellingKey } from "../../../shared/spelling.js";
 import { listOf } from "../../data/sources.js";
-import { hasVersion9 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { actionLink, banner } from "../../parts/layout.js";
@@ -41,8 +40,8 @@ async function findDocuments(header, itemId) {
   const lists = await Promise.all([
     listLines({ fromStoreId, toStoreId, withReference: true }),
     ...[...spellings].filter(Boolean).map((reference) => linesWithReference({ ...header, reference })),
-    hasVersion9() && contains ? search({ contains }) : [],
-    hasVersion9() && itemId ? search({ itemId }) : [],
+    contains ? search({ contains }) : [],
+    itemId ? search({ itemId }) : [],
   ]);
   const lines = distinct([...revisions, ...lists.flat()]).filter((line) => !isCancelled(line) && relation(header, line));
   return { revision: revisions.length, documents: documentsOf(lines) };

@@ -8,7 +8,7 @@ import { identify } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { chainStores } from "../../data/stores.js";
-import { hasVersion9, may, seesChain, viewer } from "../../data/viewer.js";
+import { may, seesChain, viewer } from "../../data/viewer.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -45,9 +45,9 @@ export async function newTransferScreen({ query, signal }) {
   const isDelivery = isInSupplierOrders();
   const stored = `holdfast-office-draft ${isDelivery} ${viewer.name}`;
   const { draft, saved } = await readDraft(stored);
-  // A viewer with a store scope may ship to any store. Below model version 9 it cannot list the others.
+  // A viewer with a store scope may ship to any store.
   const shipsBeyondScope = !isDelivery && !seesChain();
-  const among = shipsBeyondScope && hasVersion9() ? await chainStores() : undefined;
+  const among = shipsBeyondScope ? await chainStores() : undefined;
   const [from, known] = await Promise.all([
     isDelivery ? null : storeInput("from", { chosen: query.get("from") ?? "" }),
     storeInput("to", { chosen: query.get("to") ?? "", among }),
@@ -59,7 +59,6 @@ export async function newTransferScreen({ query, signal }) {
     input("expected", { type: "date", required: isDelivery }),
   ];
   const reference = referenceInput(isDelivery ? "PO" : "TR");
-  const canRequest = !isDelivery && hasVersion9();
   const [later, now] = [radio("leaves", "later", !draft?.leavesNow), radio("leaves", "now", draft?.leavesNow)];
   const lines = lineEditor(async () => (await from?.read()) ?? "");
   from?.control.addEventListener("change", lines.showAllStock);
@@ -107,7 +106,7 @@ export async function newTransferScreen({ query, signal }) {
   for (const control of [from?.control ?? supplier, to.control, reference])
     control.addEventListener("change", () => duplicates.preview(readHeader));
   if (draft) void duplicates.preview(readHeader);
-  const isRequest = () => canRequest && later.checked;
+  const isRequest = () => !isDelivery && later.checked;
   const showDeparture = () => departure.show(!isDelivery && !isRequest());
   showDeparture();
 
@@ -165,11 +164,7 @@ export async function newTransferScreen({ query, signal }) {
     choice(now, text.leavesNow(), text.transferExplained()),
   );
   const content = [
-    card(
-      common.details(),
-      canRequest ? [header, timing] : [hint(isDelivery ? text.deliveryExplained() : text.transferExplained()), header],
-      !isDelivery && departure.element,
-    ),
+    card(common.details(), isDelivery ? [hint(text.deliveryExplained()), header] : [header, timing], !isDelivery && departure.element),
     duplicates.element,
     card(common.items(), lines.elements),
   ];

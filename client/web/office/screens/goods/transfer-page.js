@@ -9,7 +9,7 @@ import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion10, may, sees } from "../../data/viewer.js";
+import { may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
@@ -41,7 +41,6 @@ function endingAction(shipment, { name, label, explanation, commands, items, mes
   const save = documentWriter(shipment);
   const { fromStoreId, toStoreId } = shipment.header;
   const isCancellation = commands.some(({ op }) => op === "cancelTransfer");
-  const isDatable = Boolean(fromStoreId) && (isCancellation || hasVersion10());
   return dialogAction(name, label, async () => {
     const shipped = shipment.lines.filter((line) => isOnItsWay(line) && (items?.includes(line.itemId) ?? true));
     const leftAt = isCancellation ? (await readDepartures(shipped)).at(-1) : undefined;
@@ -50,7 +49,7 @@ function endingAction(shipment, { name, label, explanation, commands, items, mes
     asShipped.addEventListener("change", () => date.show(!asShipped.checked));
     const shortcut = leftAt && choice(asShipped, text.cancelAsShipped({ time: dateTime(leftAt) }), text.cancelAsShippedHint());
     openDialog(label, {
-      content: [h("p", {}, explanation), shortcut, isDatable && date.element],
+      content: [h("p", {}, explanation), shortcut, Boolean(fromStoreId) && date.element],
       submit: label,
       dismiss: text.goBack(),
       isDangerous: true,

@@ -9,7 +9,7 @@ import { RequestError } from "../../../shared/transport.js";
 import { amount, decimalsOf, nameOf } from "../../data/catalog.js";
 import { isStale } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
-import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -159,9 +159,7 @@ function receiptForm(shipment, transferId, entries, date) {
       }));
     const ending = changed.flatMap(({ lines }) => lines);
     await checkOnce(attempt, async () => (await checkShippedBy(date, ending)) && questions.check(arriving));
-    const reporter = hasVersion9() ? "STAFF" : undefined;
-    const closedAt = hasVersion10() ? occurredAt : undefined;
-    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, reporter, occurredAt, closedAt }));
+    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, occurredAt }));
     const blocks = changed
       .filter(({ damaged }) => damaged > 0)
       .map(({ itemId, damaged }) => ({

@@ -9,7 +9,7 @@ import { loadItems } from "../../data/catalog.js";
 import { at, find, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { listOf, readAll } from "../../data/sources.js";
-import { hasVersion9, sees } from "../../data/viewer.js";
+import { sees } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { InputError } from "../../parts/fields.js";
 import { readHistory } from "../stock/entry-questions.js";
@@ -43,27 +43,13 @@ export const distinct = (lines) => [...new Map(lines.map((line) => [line.transfe
  * @type {(filters: import("../../data/client.js").Parameters, most?: number) => Promise<Transfer[]>}
  */
 export async function listLines(filters, most = Infinity) {
-  const requests = hasVersion9() ? await readAll(listOf("/transfers", "transfers", { ...filters, status: "REQUESTED" }), most) : [];
+  const requests = await readAll(listOf("/transfers", "transfers", { ...filters, status: "REQUESTED" }), most);
   return distinct([...requests, ...(await readAll(listOf("/transfers", "transfers", filters), most))]);
 }
 
 /** @type {(header: Header) => Promise<Transfer[]>} The lines of all suppliers with this exact reference and route, even archived ones. */
-export async function linesWithReference({ reference, fromStoreId, toStoreId }) {
-  const filters = { reference, fromStoreId, toStoreId, withReference: true };
-  if (hasVersion9()) return listLines({ ...filters, order: "oldest" }, MAX_DOCUMENT_LINES);
-  // The released list lacks archived lines, but the ledger has their ids.
-  const lines = await listLines(filters, MAX_DOCUMENT_LINES);
-  const storeId = fromStoreId && sees(fromStoreId) ? fromStoreId : toStoreId;
-  const movements = await readAll(listOf("/movements", "movements", { storeId, reference }, "before"), 3 * MAX_DOCUMENT_LINES);
-  const ids = new Set(movements.reverse().flatMap(({ incoming }) => (incoming?.toStoreId === toStoreId ? [incoming.transferId] : [])));
-  for (const { transferId } of lines) ids.delete(transferId);
-  const archived = [...ids];
-  while (archived.length > 0 && lines.length <= MAX_DOCUMENT_LINES) {
-    const found = await Promise.all(archived.splice(0, CONCURRENT_READS).map(findLine));
-    lines.push(...found.flatMap((line) => line ?? []));
-  }
-  return lines;
-}
+export const linesWithReference = ({ reference, fromStoreId, toStoreId }) =>
+  listLines({ reference, fromStoreId, toStoreId, withReference: true, order: "oldest" }, MAX_DOCUMENT_LINES);
 
 /** @type {(transferId: string) => Promise<TransferDocument & { isTooLong: boolean }>} Of a document that is too long, only that line. */
 export async function readDocument(transferId) {

@@ -14,8 +14,7 @@ import { transfersScreen } from "./transfer-screens.js";
 /** @typedef {import("../../app/router.js").Screen} Screen */
 
 /**
- * Shows a screen under Supplier orders or under Transfers, whichever its address named. Most links know only a line's id, and
- * bookmarks of release 0.5 have everything under Transfers.
+ * Shows a screen under Supplier orders or under Transfers, whichever its address named. Most links know only a line's id.
  * @type {(screen: Screen, isOfSupplier: (place: import("../../app/router.js").Place) => boolean | Promise<boolean>) => Screen}
  */
 const inOwnSection = (screen, isOfSupplier) => async (place) => {

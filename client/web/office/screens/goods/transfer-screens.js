@@ -8,7 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { filterBy, withFilters } from "../../app/router.js";
 import { amount } from "../../data/catalog.js";
 import { chained, listOf } from "../../data/sources.js";
-import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
 import { text } from "../../messages/messages-office-goods.js";
@@ -65,7 +65,7 @@ export const transferList = () => ({
     },
     storeColumn((/** @type {Transfer} */ { toStoreId }) => toStoreId, text.to()),
     { ...quantityColumn(common.quantity(), (/** @type {Transfer} */ { qty }) => qty), show: quantity },
-    hasVersion9() && { ...quantityColumn(text.requested(), (/** @type {Transfer} */ { requestedQty }) => requestedQty), isHidden: true },
+    { ...quantityColumn(text.requested(), (/** @type {Transfer} */ { requestedQty }) => requestedQty), isHidden: true },
     quantityColumn(text.received(), ({ received }) => received),
     {
       ...timeColumn(text.expected(), (/** @type {Transfer} */ { expectedAt }) => expectedAt),
@@ -93,24 +93,11 @@ export function byDocument(lines) {
 }
 
 /** @type {(filters: import("../../data/client.js").Parameters) => import("../../data/sources.js").Source<Transfer>} */
-export function transferLines({ status, source, ...given }) {
-  // Below model version 10 a node may not know `source`, so the page drops the other lines itself.
-  const filters = { ...given, source: hasVersion10() && source };
-  /** @param {{ transfers: Transfer[] }} found */
-  function dropOthers(found) {
-    if (source) found.transfers = found.transfers.filter(({ fromStoreId }) => Boolean(fromStoreId) === (source === "STORE"));
-  }
+export function transferLines({ status, ...filters }) {
   /** @type {(wanted: typeof status) => import("../../data/sources.js").Source<Transfer>} */
-  const withStatus = (wanted) =>
-    listOf(
-      "/transfers",
-      "transfers",
-      { ...filters, status: wanted, withReference: true, order: hasVersion9() && "newest" },
-      "after",
-      dropOthers,
-    );
+  const withStatus = (wanted) => listOf("/transfers", "transfers", { ...filters, status: wanted, withReference: true, order: "newest" });
   // The list without a status leaves out requests.
-  return !status && hasVersion9() ? chained(withStatus("REQUESTED"), withStatus(null)) : withStatus(status);
+  return status ? withStatus(status) : chained(withStatus("REQUESTED"), withStatus(null));
 }
 
 export function documentList(isOfSuppliers = false) {
@@ -143,7 +130,7 @@ export async function transfersScreen({ query }) {
   // A link that knows only a reference or a search text finds supplier orders under Transfers too.
   const sender = isOfSuppliers ? "SUPPLIER" : !reference && !query.has("any") && "STORE";
   const views = [
-    ...(hasVersion9() && !isOfSuppliers ? [["REQUESTED", text.requested()]] : []),
+    ...(isOfSuppliers ? [] : [["REQUESTED", text.requested()]]),
     ["SHIPPED", text.onTheWay()],
     ["RECEIVED", text.received()],
     ["CANCELLED", text.cancelled()],
@@ -164,10 +151,7 @@ export async function transfersScreen({ query }) {
     ? await listCard({ ...transferList(), ...shared, title: documents.lines(), source })
     : await listCard({ ...documentList(isOfSuppliers), ...shared, source: byDocument(source) });
   const actions = [
-    isOfSuppliers &&
-      hasVersion9() &&
-      may.stock() &&
-      actionLink(url("/supplier-orders/return", { store: storeId }), text.returnToSupplier()),
+    isOfSuppliers && may.stock() && actionLink(url("/supplier-orders/return", { store: storeId }), text.returnToSupplier()),
     may.floor() && actionLink(`${currentSection()[0]}/new`, isOfSuppliers ? text.newDelivery() : common.newTransfer(), "primary"),
   ];
   return page(

@@ -5,7 +5,7 @@ import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { around } from "../../../shared/locale.js";
 import { isDevice, readKeys } from "../../data/api-keys.js";
-import { hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text as homeText } from "../../messages/messages-office-attention.js";
 import { text as trading } from "../../messages/messages-office-trading.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -20,22 +20,20 @@ import { openNewStore } from "../catalog/store-forms.js";
 
 /** @type {(hasStores: boolean) => (Step | false)[]} */
 const openingSteps = (hasStores) => [
-  // Below model version 9 a store has no record, and the stock file creates it.
-  hasVersion9() &&
-    may.editCatalog() && {
-      title: text.storesStep(),
-      detail: text.storesStepDetail(),
-      isDone: hasStores,
-      controls: [
-        dialogAction("add-store", trading.addStore(), openNewStore, hasStores ? "secondary" : "primary"),
-        actionLink("/upload/stores", text.uploadStores()),
-      ],
-    },
+  may.editCatalog() && {
+    title: text.storesStep(),
+    detail: text.storesStepDetail(),
+    isDone: hasStores,
+    controls: [
+      dialogAction("add-store", trading.addStore(), openNewStore, hasStores ? "secondary" : "primary"),
+      actionLink("/upload/stores", text.uploadStores()),
+    ],
+  },
   may.stock() && {
     title: text.stockStep(),
     detail: homeText.uploadStep(),
     controls: [
-      actionLink("/upload", common.uploadFile(), hasStores || !hasVersion9() ? "primary" : "secondary"),
+      actionLink("/upload", common.uploadFile(), hasStores ? "primary" : "secondary"),
       may.editCatalog() && dialogAction("add-item", common.addItem(), openNewItem),
     ],
   },

@@ -4,10 +4,9 @@
 import { h } from "../../../shared/elements.js";
 import { dateTime, number, timeOfDay } from "../../../shared/locale.js";
 import { request } from "../../data/client.js";
-import { lowStockRows } from "../../data/low-stock.js";
 import { BULK_PAGE_SIZE, listOf } from "../../data/sources.js";
 import { sumByCurrency, sumOfStock } from "../../data/totals.js";
-import { hasVersion9, hasVersion10, seesCosts } from "../../data/viewer.js";
+import { seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-home.js";
 import { text as common } from "../../messages/messages-office.js";
 import { money } from "../../parts/money.js";
@@ -75,7 +74,6 @@ async function stockValue() {
 
 /** @returns {Promise<Reading>} */
 async function lowStock() {
-  if (!hasVersion10()) return countOf(await lowStockRows(), text.atLevel());
   const stores = await everyStore("/inventory", { withLowOrSoldOut: true });
   if (!stores) return { lines: [], notes: [text.tooLarge()] };
   return { lines: [number(stores.reduce((sum, store) => sum + store.lowOrSoldOut, 0))], notes: [text.lowInAStore()] };
@@ -83,7 +81,6 @@ async function lowStock() {
 
 /** @type {(report: import("../../../shared/api-types.d.ts").Report) => Reading} */
 function sales({ total, complete, ledgerStartsAt }) {
-  if (total.soldItems === undefined) return { lines: [], notes: [text.needsUpgrade()] };
   if (!complete) return { lines: [], notes: [text.stillAdding()] };
   const period = ledgerStartsAt ? text.knownSince({ time: dateTime(ledgerStartsAt) }) : text.fourWeeks();
   return { lines: [number(total.soldItems)], notes: [period] };
@@ -108,7 +105,7 @@ export function keyFigures(readSales, isLarge, signal) {
     "ul",
     { class: "o-key-figures" },
     seesCosts() && figure("value", "/reports/stock-value", text.stockValue(), isLarge ? reusing(stockValue) : stockValue),
-    figure("sold", hasVersion9() ? "/reports/items" : "/reports", common.itemsSold(), async () => sales(await readSales()), signal),
+    figure("sold", "/reports/items", common.itemsSold(), async () => sales(await readSales()), signal),
     figure("low", "/items?view=low", text.lowStock(), isLarge ? reusing(lowStock) : lowStock),
     figure("orders", "/orders", text.openOrders(), openOrders, signal),
   );

@@ -54,7 +54,7 @@ function trend(sold, isComparable) {
 
 /** @type {(report: Report) => HTMLElement[]} */
 function chart({ days, ledgerStartsAt }) {
-  const sold = days.map(({ soldItems = 0 }) => soldItems);
+  const sold = days.map(({ soldItems }) => soldItems);
   const most = Math.max(...sold);
   if (most <= 0) return [hint(text.noSales())];
   const step = roundUp(most / GRID_LINES);
@@ -83,7 +83,6 @@ export function salesChart(readSales, signal) {
   async function draw() {
     const report = await readSales().catch(() => null);
     if (!report) return [hint(text.unreadable())];
-    if (report.total.soldItems === undefined) return [hint(text.needsUpgrade())];
     return report.complete ? chart(report) : [hint(text.stillAdding())];
   }
   return h(

@@ -5,7 +5,6 @@ import { h } from "../../../shared/elements.js";
 import { url } from "../../../shared/navigation.js";
 import { go } from "../../app/router.js";
 import { find } from "../../data/client.js";
-import { numberFilter } from "../../data/numbered-documents.js";
 import { listOf } from "../../data/sources.js";
 import { folded, storeName } from "../../data/stores.js";
 import { may, requiredStore, seesChain } from "../../data/viewer.js";
@@ -34,7 +33,7 @@ const ledgerStoreFilter = (query) => storeFilter(requiredStore(query), { isRequi
 
 /** @type {import("../../app/router.js").Screen} */
 export async function movementsScreen({ query }) {
-  const source = ledger(query, numberFilter(query.get("reference")));
+  const source = ledger(query, { documentNumber: query.get("reference") });
   const filters = [await ledgerStoreFilter(query), textFilter("reference", common.reference(), query)];
   return page(common.movements(), {}, await listCard({ ...movementList(), name: "movements", title: text.newestFirst(), source, filters }));
 }

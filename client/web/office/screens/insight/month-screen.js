@@ -9,7 +9,7 @@ import { minorDigits } from "../../data/currencies.js";
 import { STORE_CHANGES, TRANSIT_CHANGES, monthOf, sumOfPeriod } from "../../data/periods.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { allStores, recordOf, storeName } from "../../data/stores.js";
-import { hasVersion10, hasVersion9, seesCosts } from "../../data/viewer.js";
+import { seesCosts } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
 import { text as insight } from "../../messages/messages-office-insight.js";
@@ -158,7 +158,7 @@ function rowsOf(parts, storeId, fallbackCurrency) {
 
 /** @type {import("../../app/router.js").Screen} */
 export async function monthScreen({ query }) {
-  if (hasVersion9() && !seesCosts()) return noCostsPage(PATH, query);
+  if (!seesCosts()) return noCostsPage(PATH, query);
   const refusal = wrongDaysPage(PATH, query);
   if (refusal) return refusal;
   const storeId = query.get("store") ?? "";
@@ -200,7 +200,6 @@ export async function monthScreen({ query }) {
     { detail: [...scope, `${dayRange(from, to)} · ${timeZone}`], actions: [action("print", documents.print(), () => print())] },
     reportTabs(PATH, query),
     filterBar(monthFilter(period), ...dayFilters(period), filter, zoneFilter(timeZone)),
-    !hasVersion10() && banner("warn", text.needsUpgrade()),
     ledgerStartsAt ? banner("warn", insight.trimmedIntoOpening({ time: dateTime(ledgerStartsAt) })) : null,
     withoutCost > 0 && banner("warn", text.withoutCost({ count: withoutCost })),
     negative.size > 0 && banner("warn", text.negativeValue(), " ", userText([...negative].join(", "))),

@@ -10,7 +10,7 @@ import { RequestError } from "../../../shared/transport.js";
 import { amount, decimalsOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
 import { problemText } from "../../data/failures.js";
-import { hasVersion9, may, seesCosts } from "../../data/viewer.js";
+import { may, seesCosts } from "../../data/viewer.js";
 import { countReasons, text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { checkbox, choice, endOfDay, field, input, localTime, optional } from "../../parts/fields.js";
@@ -91,7 +91,7 @@ const replenishment = () => ({
       input("supplier", { maxlength: 120 }),
     ];
     const content = [
-      transfers > 0 && h("p", {}, (hasVersion9() ? text.requestsTransfers : text.shipsTransfers)({ count: transfers })),
+      transfers > 0 && h("p", {}, text.requestsTransfers({ count: transfers })),
       deliveries.length > 0 && h("p", {}, text.announcesDeliveries({ count: deliveries.length })),
       deliveries.length > 0 && supplierTable(deliveries),
       field(text.expectedOn(), date),
@@ -100,7 +100,7 @@ const replenishment = () => ({
     /** @param {import("./plan-top-up.js").Order} order */
     const commandOf = ({ line, transferId, qty }) => ({
       op: "transfer",
-      requested: (Boolean(line.fromStoreId) && hasVersion9()) || undefined,
+      requested: Boolean(line.fromStoreId) || undefined,
       transferId,
       itemId: line.itemId,
       qty,

@@ -8,7 +8,7 @@ import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
 import { MAX_AGE_DAYS, isReportable, monthOf } from "../../data/periods.js";
-import { hasVersion9, seesCosts } from "../../data/viewer.js";
+import { seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as lists } from "../../messages/messages-office-lists.js";
 import { text as month } from "../../messages/messages-office-month.js";
@@ -46,7 +46,7 @@ export function reportTabs(current, query) {
       : []),
     ["/reports/items", text.itemReport()],
   ];
-  return hasVersion9() && tabs(reports.map(([path, label]) => [url(path, filters), label, path === current]));
+  return tabs(reports.map(([path, label]) => [url(path, filters), label, path === current]));
 }
 
 /** @type {(days: Days) => HTMLElement[]} Changing one day keeps the other as it is shown, even if that was a default. */

@@ -37,23 +37,15 @@ const figureColumns = () =>
     isNumber: true,
   }));
 
-/** @param {Report} report A node of release 0.4 reports only the sum over all units. */
-const hasOnlySums = ({ total, lostByUnit }) => total.lostUnits !== 0 && !lostByUnit;
-
 /**
  * @template {Losses} T
- * @param {Report} report
  * @param {T[]} records
- * @param {(record: T) => number} sumOf
  * @returns {import("../../parts/table.js").Column<T>[]}
  */
-function lossColumns(report, records, sumOf) {
-  if (hasOnlySums(report)) return [{ title: text.lostUnits(), value: sumOf, isNumber: true }];
-  return [
-    ...unitColumns(text.lost(), records, ({ lostByUnit }) => lostByUnit),
-    ...(seesCosts() ? currencyColumns(text.lostAtCost(), records, ({ lostValue }) => lostValue) : []),
-  ];
-}
+const lossColumns = (records) => [
+  ...unitColumns(text.lost(), records, ({ lostByUnit }) => lostByUnit),
+  ...(seesCosts() ? currencyColumns(text.lostAtCost(), records, ({ lostValue }) => lostValue) : []),
+];
 
 /** @type {(report: Report, subject: () => string[]) => Promise<HTMLElement> | undefined} */
 const largestLosses = ({ lostItems, complete }, subject) =>
@@ -103,7 +95,7 @@ export async function reportScreen({ query }) {
       columns: [
         storeColumn((/** @type {Report["stores"][number]} */ row) => row.storeId),
         ...figureColumns(),
-        ...lossColumns(report, report.stores, ({ lostUnits }) => lostUnits),
+        ...lossColumns(report.stores),
       ],
     }),
     listCard({
@@ -116,7 +108,7 @@ export async function reportScreen({ query }) {
       columns: [
         { title: text.day(), value: ({ date }) => date, show: ({ date }) => day(noon(date)) },
         ...figureColumns(),
-        ...lossColumns(report, report.days, ({ lostUnits }) => lostUnits),
+        ...lossColumns(report.days),
       ],
     }),
     listCard({
@@ -132,7 +124,7 @@ export async function reportScreen({ query }) {
           value: ({ reason }) =>
             Object.hasOwn(text, `loss_${reason}`) ? text[/** @type {"loss_other"} */ (`loss_${reason}`)]() : reasonText(reason),
         },
-        ...lossColumns(report, report.losses, ({ units }) => units),
+        ...lossColumns(report.losses),
       ],
     }),
     largestLosses(report, subject),
@@ -157,7 +149,7 @@ export async function reportScreen({ query }) {
       [text.keptShare(), share(total.kept, total.kept + total.broken)],
       [text.broken(), number(total.broken), total.broken > 0 && "bad"],
       [text.exactShare(), share(total.exactCounts, total.counts)],
-      hasOnlySums(report) ? [text.lostUnits(), number(total.lostUnits)] : [text.lost(), unitLines(report.lostByUnit)],
+      [text.lost(), unitLines(report.lostByUnit)],
       seesCosts() && [text.lostAtCost(), moneyLines(report.lostValue)],
       seesCosts() && [text.foundAtCost(), moneyLines(report.foundValue)],
     ]),

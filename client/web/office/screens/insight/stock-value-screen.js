@@ -5,7 +5,7 @@ import { dateTime, number } from "../../../shared/locale.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { folded } from "../../data/stores.js";
 import { sumByCurrency, sumOfStock } from "../../data/totals.js";
-import { hasVersion9, seesCosts } from "../../data/viewer.js";
+import { seesCosts } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as month } from "../../messages/messages-office-month.js";
@@ -64,9 +64,9 @@ const withTransit = (store) => sumByCurrency([...store.value, ...inTransit(store
 
 /** @type {import("../../app/router.js").Screen} */
 export async function stockValueScreen({ query }) {
-  if (hasVersion9() && !seesCosts()) return noCostsPage("/reports/stock-value", query);
+  if (!seesCosts()) return noCostsPage("/reports/stock-value", query);
   const [storeId, chosen] = [query.get("store") ?? "", query.get("at")];
-  // Today's value needs no history, and older nodes report no other.
+  // Today's value needs no history.
   const at = chosen && chosen < today() ? chosen : undefined;
   /** @type {{ zone?: string, ledgerStartsAt?: string | null }} */
   let report = {};

@@ -3,9 +3,9 @@
 
 import { h } from "../../../shared/elements.js";
 import { isStopped } from "../../data/off-sale.js";
-import { hasVersion9, seesChain } from "../../data/viewer.js";
+import { seesChain } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-orders.js";
-import { InputError, checkbox, choice } from "../../parts/fields.js";
+import { checkbox, choice } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 import { orderName } from "../../parts/links.js";
@@ -13,7 +13,7 @@ import { money } from "../../parts/money.js";
 import { awaitsPayment, isRefundable, priceOfOpenUnits, refundablePayments, unpricedRefunds } from "./order-accounts.js";
 import { leftToRefund, openUnitsText, reasonField, refundFields, requestLine, unitFields } from "./order-fields.js";
 import { openLines } from "./order-status.js";
-import { SharedOrderError, changeOrder } from "./order-writes.js";
+import { changeOrder } from "./order-writes.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -32,11 +32,9 @@ const withoutChoice = (explanation, members = {}) => ({ elements: [hint(explanat
 /** @type {(cause: string) => RefundSection} For when the cluster would refuse an amount. */
 function pricedLater(cause) {
   const waived = checkbox("no-refund");
-  const effect = hasVersion9() ? text.refundWillBeHeld() : text.refundWillBeUnpriced();
-  const unpriced = hasVersion9() ? { holdRefund: true } : {};
   return {
-    elements: [banner("warn", `${cause} ${effect}`), choice(waived, text.noRefund(), text.noRefundHint())],
-    read: () => (waived.checked ? { refund: false } : unpriced),
+    elements: [banner("warn", `${cause} ${text.refundWillBeHeld()}`), choice(waived, text.noRefund(), text.noRefundHint())],
+    read: () => (waived.checked ? { refund: false } : { holdRefund: true }),
   };
 }
 
@@ -75,8 +73,7 @@ export function openCancel(order) {
     lines.map((line) => ({ line, most: line.reserved, initial: suggested.has(line) ? line.reserved : 0, note: openUnitsText(line) })),
   );
   const reason = reasonField();
-  let refund = refundSection(order);
-  const refundGroup = h("fieldset", {}, refund.elements);
+  const refund = refundSection(order);
   const suggestAmount = () => refund.suggest?.(units.isEverything() ? priceOfOpenUnits(order) : null);
   units.element.addEventListener("input", suggestAmount);
   suggestAmount();
@@ -91,17 +88,14 @@ export function openCancel(order) {
       ...refund.read(),
       reason: reason.read(),
     };
-    try {
-      return { message: outcomeText(order, await changeOrder(order, attempt, "cancel", body)) };
-    } catch (error) {
-      if (!(error instanceof SharedOrderError && "amountMinor" in body)) throw error;
-      // A node of an earlier release does not say that an order is shared until it refuses the amount.
-      refund = refundSection({ ...order, hasOtherStores: true });
-      refundGroup.replaceChildren(...refund.elements);
-      throw new InputError(text.confirmWithoutAmount());
-    }
+    return { message: outcomeText(order, await changeOrder(order, attempt, "cancel", body)) };
   }
   const explanation = recalled.length > 0 ? text.cancelRecalled() : text.cancelExplained();
-  const content = [hint(isByLine ? explanation : text.cancelUnpaid()), isByLine && units.element, refundGroup, reason.element];
+  const content = [
+    hint(isByLine ? explanation : text.cancelUnpaid()),
+    isByLine && units.element,
+    h("fieldset", {}, refund.elements),
+    reason.element,
+  ];
   openDialog(text.cancelOrder({ name: orderName(order) }), { content, submit: text.confirmCancel(), isDangerous: true, act });
 }

@@ -5,7 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { RequestError } from "../../../shared/transport.js";
 import { at } from "../../data/client.js";
 import { listOf, readAll } from "../../data/sources.js";
-import { hasVersion10, may, seesChain } from "../../data/viewer.js";
+import { may, seesChain } from "../../data/viewer.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
 import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -66,7 +66,7 @@ function paymentChoice() {
   function readSteps(attempt, basket) {
     const commit = { op: "commitOrder" };
     if (!now.checked) return [commit];
-    const pay = { op: "payOrder", ...payment.read(attempt), ...(hasVersion10() && { expectedLines: basket }) };
+    const pay = { op: "payOrder", ...payment.read(attempt), expectedLines: basket };
     return pay.partial ? [commit, pay] : [pay];
   }
   return { element, readSteps };

@@ -14,7 +14,7 @@ export const currenciesOf = (order) => [...new Set(refundablePayments(order).fla
 export const awaitsPayment = ({ status, payments }) =>
   ["PLACED", "COMMITTED", "FULFILLED"].includes(status) && !payments.some((payment) => payment.status === "ACCEPTED" && !payment.partial);
 
-/** @param {{ paymentId: string, cause?: string | null }} payment Why it became due for a refund as a whole, from model version 10. */
+/** @param {{ paymentId: string, cause?: string | null }} payment Why it became due for a refund as a whole. */
 export const refundCauseOf = ({ cause }) => cause;
 
 /**

@@ -35,7 +35,7 @@ const goodsOf = (lines) => lines.map(({ itemId, qty }) => `${amount(qty, itemId)
 function editLabel(edit, earlier, movement, reason) {
   const { added, removed, weighed = [] } = edit;
   const lines = [...added, ...removed];
-  // Before model version 10 an edit lists no weights, and the store view called one a substitute for the same item.
+  // Some stored edits list no weights, and name one as a substitute for the same item.
   const isOlderWeight =
     lines.length === 1 && movement.kind === "COMMITTED" && [WEIGHED, REASONS.SUBSTITUTE].includes(movement.reason ?? "");
   const weights = isOlderWeight ? [{ ...lines[0], qty: movement.qty }] : weighed;

@@ -7,7 +7,7 @@ import { write } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
 import { checkOnce } from "../../data/precondition.js";
 import { allStores, storeName } from "../../data/stores.js";
-import { hasVersion8, hasVersion9, seesChain } from "../../data/viewer.js";
+import { seesChain } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { text } from "../../messages/messages-office-orders.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -70,7 +70,7 @@ export async function openMove(order) {
 }
 
 /** Goods that a till or the shop reports too are booked once. */
-const asStaff = () => (hasVersion9() ? { reporter: "STAFF" } : {});
+const AS_STAFF = { reporter: "STAFF" };
 
 /** @param {Order["lines"][number]} line A report of staff pairs with these units first, and books only what exceeds them. */
 function reportedOnlyByOthers({ reported }) {
@@ -101,7 +101,7 @@ export function openHandOver(order) {
   /** @param {Attempt} attempt */
   async function act(attempt) {
     const lines = units.read().map(({ line, qty }) => requestLine({ line, qty: qty + reportedOnlyByOthers(line) }));
-    await changeOrder(order, attempt, "fulfillments", { fulfillmentId: `office-${attempt.uuid()}`, lines, ...asStaff() });
+    await changeOrder(order, attempt, "fulfillments", { fulfillmentId: `office-${attempt.uuid()}`, lines, ...AS_STAFF });
     return { message: isShipped(order) ? entryText.shipmentRecorded() : entryText.handOverRecorded() };
   }
   const content = [
@@ -122,7 +122,7 @@ const returnedUnits = ({ lines }) => lines.reduce((total, { returned }) => total
 /** @type {(order: Order) => string | null} Why a return cannot have its refund with it. */
 function refundObstacle(order) {
   if (!isRefundable(order)) return text.nothingToRefund();
-  if (!mayChangeWhole(order) || !hasVersion8()) return entryText.askForRefund();
+  if (!mayChangeWhole(order)) return entryText.askForRefund();
   return unpricedRefunds(order).length > 0 ? `${text.earlierRefundUnpriced()} ${entryText.refundAfterwards()}` : null;
 }
 
@@ -158,7 +158,7 @@ export async function openReturn(order) {
     );
     const priced = refund?.read();
     const after = await changeOrderInSteps(order, attempt, [
-      { op: "returnOrder", returnId: id, lines, toStoreId, blocked: blocked.checked, reason: reason.read(), ...asStaff() },
+      { op: "returnOrder", returnId: id, lines, toStoreId, blocked: blocked.checked, reason: reason.read(), ...AS_STAFF },
       ...(priced ? [{ op: "requestRefund", refundId: id, ...priced, reason: reason.read() }] : []),
     ]);
     const isPaired = returnedUnits(after) - returnedUnits(order) < lines.reduce((total, { qty }) => total + qty, 0);

@@ -7,7 +7,7 @@ import { dateTime } from "../../../shared/locale.js";
 import { DISMISSED, reasonText } from "../../../shared/store-reasons.js";
 import { find } from "../../data/client.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion10, seesChain } from "../../data/viewer.js";
+import { seesChain } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { orderEvents, text } from "../../messages/messages-office-orders.js";
 import { authorLinks, loadAuthors } from "../../parts/authors.js";
@@ -37,7 +37,7 @@ async function dismissals(order) {
   // A payment whose refund is held or dismissed is listed as accepted.
   const payments = standing.filter((payment) => payment.status === "ACCEPTED" && refundCauseOf(payment));
   const expected = refunds.length + payments.length;
-  if (!hasVersion10() || !seesChain() || expected === 0) return [];
+  if (!seesChain() || expected === 0) return [];
   /** @type {Map<number, OrderEvent>} */
   const found = new Map();
   /** @type {(range: { after?: number, before?: number }) => Promise<number | undefined>} Resolves to the next page's cursor. */

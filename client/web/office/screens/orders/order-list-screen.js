@@ -6,7 +6,7 @@ import { withFilters } from "../../app/router.js";
 import { nameOf } from "../../data/catalog.js";
 import { at } from "../../data/client.js";
 import { listOf } from "../../data/sources.js";
-import { hasVersion9, hasVersion10, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { orderStatuses, text } from "../../messages/messages-office-orders.js";
@@ -19,9 +19,6 @@ import { timeColumn } from "../../parts/table.js";
 import { badgesOf, linesOf, statusLabel, storeLinks, storesOf } from "./order-status.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
-
-/** The position of the time in `orderList`'s columns. */
-const PLACED_COLUMN = 2;
 
 /** @param {{ amountMinor?: number | null }[]} entries */
 const sumOf = (entries) => entries.reduce((sum, { amountMinor }) => sum + (amountMinor ?? 0), 0);
@@ -83,20 +80,17 @@ export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
 export async function ordersScreen({ query }) {
   const [storeId, reference] = [query.get("store") ?? "", query.get("reference")];
   /** @type {(keyof typeof orderStatuses)[]} */
-  const known = ["OPEN", "PLACED", "READY", "PAYMENT_DUE", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
-  const views = known.filter((name) => (name !== "REFUND_HELD" || hasVersion9()) && (name !== "PAYMENT_DUE" || hasVersion10()));
+  const views = ["OPEN", "PLACED", "READY", "PAYMENT_DUE", "REFUND_DUE", "REFUND_HELD", "FULFILLED", "CANCELLED", "ALL"];
   const view = views.find((name) => name === query.get("status")) ?? (reference ? "ALL" : "OPEN");
   const selection = view === "PAYMENT_DUE" ? { paymentDue: true } : { status: view !== "ALL" && view };
   const titleOf = (/** @type {typeof view} */ name) => (name === "PLACED" ? text.awaitingOnlinePayment() : orderStatuses[name]());
   const list = await listCard({
     ...orderList({ showsDue: view === "REFUND_DUE", showsHeld: view === "REFUND_HELD" }),
     title: titleOf(view),
-    source: listOf("/orders", "orders", { storeId, reference, ...selection, order: hasVersion9() && "newest" }),
+    source: listOf("/orders", "orders", { storeId, reference, ...selection, order: "newest" }),
     filters: [await storeFilter(storeId), reference && textFilter("reference", common.reference(), query)],
     empty: view === "PLACED" ? text.noneAwaitingPayment() : text.noOrders(),
-    about: view === "PLACED" && hasVersion10() ? text.payLaterElsewhere() : undefined,
-    // A released node lists the oldest first, and no archived orders.
-    ...(!hasVersion9() && { sort: -PLACED_COLUMN, about: text.listIsRecent() }),
+    about: view === "PLACED" ? text.payLaterElsewhere() : undefined,
   });
   return page(
     common.orders(),

@@ -9,7 +9,7 @@ import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
 import { lettersAbout } from "../../data/letter-bodies.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion8, hasVersion9, may, seesChain } from "../../data/viewer.js";
+import { may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { deliveries, text as entryText } from "../../messages/messages-office-order-entry.js";
 import { text as historyText } from "../../messages/messages-office-order-history.js";
@@ -49,7 +49,6 @@ function moneyCard(order) {
       h("b", {}, money(entry) ?? text.noAmount()),
       refundPaidAction(order, entry),
       status === "CHARGED_BACK" &&
-        hasVersion9() &&
         mayChangeWhole(order) &&
         dialogAction("dispute-won", text.disputeWon(), () => openDisputeWon(order, entry.paymentId)),
     );
@@ -79,7 +78,7 @@ function actionsOf(order) {
     isWhole && awaitsPayment(order) && dialogAction("record-payment", entryText.recordPayment(), () => openPayment(order)),
     movesGoods && awaitsHandOver && dialogAction("hand-over", handOverLabel(order), () => openHandOver(order)),
     movesGoods && returnableLines(order).length > 0 && dialogAction("take-return", entryText.takeReturn(), () => openReturn(order)),
-    isWhole && hasVersion8() && isRefundable(order) && dialogAction("refund", text.refundAction(), () => openRefund(order)),
+    isWhole && isRefundable(order) && dialogAction("refund", text.refundAction(), () => openRefund(order)),
     isWhole && isChangeable(order) && dialogAction("move", text.move(), () => openMove(order)),
     isCancellable && dialogAction("cancel", text.cancelAction(), () => openCancel(order)),
   ];

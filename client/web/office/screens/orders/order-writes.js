@@ -3,11 +3,9 @@
 
 import { RequestError } from "../../../shared/transport.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { at, request, write } from "../../data/client.js";
-import { problemText, staleError } from "../../data/failures.js";
-import { isUnchanged } from "../../data/precondition.js";
+import { at, write } from "../../data/client.js";
+import { problemText } from "../../data/failures.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion8 } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { refundRefusals, text } from "../../messages/messages-office-orders.js";
 import { InputError } from "../../parts/fields.js";
@@ -19,21 +17,6 @@ import { refundRefusal } from "./order-accounts.js";
 
 /** More refused lines than this would push a form's buttons off the screen. */
 const MOST_NAMED_LINES = 5;
-
-/** The order concerns a store outside the viewer's scope. */
-export class SharedOrderError extends InputError {}
-
-/**
- * The condition that the order is as shown. Below model version 8 the page compares it itself, a moment before the write.
- * @type {(order: Order, attempt: Attempt) => Promise<{ ifVersion?: number }>}
- */
-async function unchanged(order, attempt) {
-  if (hasVersion8() && typeof order.version === "number") return { ifVersion: order.version };
-  const stateOf = (/** @type {Order} */ { status, holdId, lines, payments, refunds }) =>
-    JSON.stringify([status, holdId, lines.map(({ reserved, confirmed }) => [reserved, confirmed]), payments, refunds]);
-  if (!(await isUnchanged(attempt, stateOf(order), () => request(at`/orders/${order.orderId}`).then(stateOf)))) throw staleError();
-  return {};
-}
 
 /** @type {(problem: Record<string, any>, body: Record<string, any>) => string | null} Null leaves it to the general wording. */
 function refusalText(problem, body) {
@@ -74,7 +57,7 @@ function rethrowExplained(error, bodies) {
   // The later commands of a batch fail only because the first has.
   const problem = error.problem.failures?.[0] ?? error.problem;
   const body = bodies[problem.index ?? 0];
-  if (problem.code === "forbidden" && problem.storeId && body.op !== "placeOrder") throw new SharedOrderError(text.sharedOrder());
+  if (problem.code === "forbidden" && problem.storeId && body.op !== "placeOrder") throw new InputError(text.sharedOrder());
   const message = refusalText(problem, body);
   throw message ? new InputError(message) : new RequestError(error.status, problem);
 }
@@ -82,8 +65,7 @@ function rethrowExplained(error, bodies) {
 /** @type {(order: Order, attempt: Attempt, route: string, body: object, method?: string) => Promise<Order>} */
 export async function changeOrder(order, attempt, route, body, method = "POST") {
   const path = at`/orders/${order.orderId}/` + route;
-  const condition = await unchanged(order, attempt);
-  return write(attempt.key, method, path, { ...condition, ...body }).catch((error) => rethrowExplained(error, [body]));
+  return write(attempt.key, method, path, { ifVersion: order.version, ...body }).catch((error) => rethrowExplained(error, [body]));
 }
 
 /** @type {(orderId: string, attempt: Attempt, steps: object[]) => Promise<Order>} Applies all of the steps or none. */
@@ -94,5 +76,5 @@ export async function applySteps(orderId, { key }, steps) {
 }
 
 /** @type {(order: Order, attempt: Attempt, steps: object[]) => Promise<Order>} */
-export const changeOrderInSteps = async (order, attempt, [first, ...others]) =>
-  applySteps(order.orderId, attempt, [{ ...first, ...(await unchanged(order, attempt)) }, ...others]);
+export const changeOrderInSteps = (order, attempt, [first, ...others]) =>
+  applySteps(order.orderId, attempt, [{ ...first, ifVersion: order.version }, ...others]);

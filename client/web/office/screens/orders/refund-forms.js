@@ -4,7 +4,6 @@
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { amount, nameOf } from "../../data/catalog.js";
-import { hasVersion8, hasVersion10 } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
 import { refundRefusals, text } from "../../messages/messages-office-orders.js";
 import { InputError, checkbox, choice, field, select } from "../../parts/fields.js";
@@ -33,7 +32,7 @@ export const subjectText = ({ lines = [], paymentId }) =>
 
 /** @param {Order} order */
 export const unpricedBanner = (order) =>
-  hasVersion8() && mayChangeWhole(order) && unpricedRefunds(order).length > 0 && banner("warn", refundRefusals.UNPRICED_REFUND());
+  mayChangeWhole(order) && unpricedRefunds(order).length > 0 && banner("warn", refundRefusals.UNPRICED_REFUND());
 
 /** @param {Order} order The provider has refunded one particular payment, so the cluster must not choose among several. */
 function alreadyRefundedFields(order) {
@@ -45,7 +44,7 @@ function alreadyRefundedFields(order) {
   const paymentField = h("fieldset", { hidden: true, disabled: true }, field(text.refundedPayment(), payment));
   paid.addEventListener("change", () => showFields(paymentField, paid.checked && payments.length > 1));
   return {
-    elements: hasVersion10() && [choice(paid, text.alreadyRefunded(), text.alreadyRefundedHint()), paymentField],
+    elements: [choice(paid, text.alreadyRefunded(), text.alreadyRefundedHint()), paymentField],
     read: () => paid.checked && { paid: true, paymentId: payment.value || undefined },
   };
 }
@@ -80,7 +79,7 @@ export function openRefund(order) {
 }
 
 /** @param {Owed} owed */
-const takesPaidAmount = (owed) => hasVersion8() && Boolean(owed.refundId) && money(owed) === null;
+const takesPaidAmount = (owed) => Boolean(owed.refundId) && money(owed) === null;
 
 /** @type {(order: Order, owed: Owed, title: string) => void} */
 function openRefundPaid(order, owed, title) {

@@ -1,12 +1,11 @@
 // @ts-check
-// Warns before a payment is recorded for goods that are gone. From model version 10, such a payment does not buy an unpaid order.
+// Warns before a payment is recorded for goods that are gone. Such a payment does not buy an unpaid order.
 
 import { h } from "../../../shared/elements.js";
 import { nameOf } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion10 } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-order-entry.js";
 import { InputError, checkbox, choice } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
@@ -17,7 +16,7 @@ import { openLines } from "./order-status.js";
 
 /** @param {Order} order */
 async function readShortLines(order) {
-  const lines = hasVersion10() ? openLines(order) : [];
+  const lines = openLines(order);
   const rows = await Promise.all(lines.map(({ storeId, itemId }) => find(at`/inventory/${storeId}/items/${itemId}`)));
   return lines.filter((line, position) => isStopped(line.itemId) || (rows[position] && isShort(order, line, rows[position])));
 }
@@ -55,7 +54,6 @@ export async function shortLinesField(order) {
    * @type {(attempt: import("../../parts/forms.js").Attempt) => Promise<{ holdId?: string, ifShort?: "ACCEPT" }>}
    */
   async function read({ isRetry }) {
-    if (!hasVersion10()) return {};
     const lines = isRetry ? shown : await readShortLines(order);
     if (lines.some((line) => !shown.includes(line))) {
       show(lines);

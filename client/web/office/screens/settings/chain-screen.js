@@ -4,7 +4,7 @@
 import { h } from "../../../shared/elements.js";
 import { number, parseNumber } from "../../../shared/locale.js";
 import { request, write } from "../../data/client.js";
-import { hasVersion10, hasVersion9, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
 import { text } from "../../messages/setup/messages-office-settings.js";
@@ -13,7 +13,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { card, hint, sideBySide } from "../../parts/layout.js";
 import { settingsPage } from "./settings-page.js";
 
-/** @typedef {{ requireKnownStores?: number, receiptNotices?: number, defaultOrderTtlMs?: number, maxTtlMs: number }} ChainSettings */
+/** @typedef {{ requireKnownStores?: number, defaultOrderTtlMs?: number, maxTtlMs: number }} ChainSettings */
 
 const MINUTE_MS = 60_000;
 /** An operator can set a time that is not a whole number of minutes. */
@@ -31,19 +31,15 @@ export async function chainScreen() {
   return settingsPage(
     [may.administer() && dialogAction("edit-chain", catalog.edit(), () => openChainSettings(config), "primary")],
     sideBySide(
-      hasVersion9() &&
-        card(text.knownStores(), h("p", {}, config.requireKnownStores ? text.on() : text.off()), hint(text.knownStoresHint())),
+      card(text.knownStores(), h("p", {}, config.requireKnownStores ? text.on() : text.off()), hint(text.knownStoresHint())),
       card(text.timeToPay(), h("p", {}, ttl), hint(text.timeToPayHint())),
-      hasVersion10() &&
-        card(text.receiptNotices(), h("p", {}, config.receiptNotices ? text.on() : text.off()), hint(text.receiptNoticesHint())),
     ),
   );
 }
 
 /** @param {ChainSettings} config */
-function openChainSettings({ requireKnownStores, receiptNotices, defaultOrderTtlMs, maxTtlMs }) {
+function openChainSettings({ requireKnownStores, defaultOrderTtlMs, maxTtlMs }) {
   const known = checkbox("known-stores", Boolean(requireKnownStores));
-  const notices = checkbox("receipt-notices", Boolean(receiptNotices));
   const ttl = input("minutes", { inputmode: "numeric", value: defaultOrderTtlMs ? inMinutes(defaultOrderTtlMs) : "" });
   function readTtlMs() {
     const minutes = optional(ttl) ? parseNumber(ttl.value) : 0;
@@ -52,17 +48,12 @@ function openChainSettings({ requireKnownStores, receiptNotices, defaultOrderTtl
     return minutes * MINUTE_MS;
   }
   openDialog(text.chainSettings(), {
-    content: [
-      hasVersion9() && choice(known, text.knownStores(), text.knownStoresHint()),
-      field(text.timeToPay(), ttl, text.minutesHint()),
-      hasVersion10() && choice(notices, text.receiptNotices(), text.receiptNoticesHint()),
-    ],
+    content: [choice(known, text.knownStores(), text.knownStoresHint()), field(text.timeToPay(), ttl, text.minutesHint())],
     submit: common.save(),
     async act({ key }) {
       // Only edited fields are sent, so that a colleague's change of another stays.
       const changes = {
         ...(known.checked !== known.defaultChecked && { requireKnownStores: Number(known.checked) }),
-        ...(notices.checked !== notices.defaultChecked && { receiptNotices: Number(notices.checked) }),
         ...(ttl.value !== ttl.defaultValue && { defaultOrderTtlMs: readTtlMs() }),
       };
       if (Object.keys(changes).length > 0) await write(key, "PUT", "/config", changes);

@@ -9,7 +9,7 @@ import { refresh } from "../../app/router.js";
 import { isDevice, readEnrolments, readKeys, rolesOf } from "../../data/api-keys.js";
 import { at, write } from "../../data/client.js";
 import { checkOnce } from "../../data/precondition.js";
-import { hasVersion8, viewer } from "../../data/viewer.js";
+import { viewer } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as common } from "../../messages/messages-office.js";
 import { roleHints, roleNames, text } from "../../messages/setup/messages-office-access.js";
@@ -101,7 +101,7 @@ async function openEnrol(chosen, old) {
   const store = await storeInput("store", { chosen });
   const control = input("name", { required: true, value: old?.name });
   /** @type {import("../../../shared/api-types.d.ts").RoleName[]} */
-  const usual = hasVersion8() ? ["floor", "stock"] : ["stock"];
+  const usual = ["floor", "stock"];
   const [current] = old ? rolesOf(old) : usual;
   const options = [...new Set([...usual, current])].map((role) => ({ role, box: radio("role", role, role === current) }));
   const isActive = Boolean(old && !old.pending);
@@ -123,7 +123,7 @@ async function openEnrol(chosen, old) {
     async act(attempt) {
       const name = readKeyName(control);
       const role = options.find(({ box }) => box.checked)?.role;
-      const body = { name, storeId: await store.read(), ...(hasVersion8() && { role }) };
+      const body = { name, storeId: await store.read(), role };
       await revokeOld(attempt);
       // The cluster replaces an unredeemed enrolment. That makes a retry safe, but would end a colleague's code.
       const isFree = async () => (await readEnrolments()).every((other) => other.name !== name || other.expired);

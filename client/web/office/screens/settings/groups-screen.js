@@ -7,7 +7,7 @@ import { at, find, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { isUnchanged } from "../../data/precondition.js";
 import { listOf } from "../../data/sources.js";
-import { hasVersion8, may } from "../../data/viewer.js";
+import { may } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -61,7 +61,7 @@ async function openGroup(group) {
     content: [
       !group && field(text.groupId(), id, text.groupIdHint()),
       stores.element,
-      hasVersion8() && field(text.strategy(), strategy, text.strategyHint()),
+      field(text.strategy(), strategy, text.strategyHint()),
     ],
     submit: common.save(),
     async act(attempt) {
@@ -70,7 +70,7 @@ async function openGroup(group) {
       const storeIds = await stores.read();
       if (!(await isUnchanged(attempt, group ?? null, () => find(at`/groups/${groupId}`))))
         throw group ? staleError() : new InputError(text.groupExists({ group: groupId }), id);
-      await write(attempt.key, "PUT", at`/groups/${groupId}`, { storeIds, ...(hasVersion8() && { strategy: strategy.value }) });
+      await write(attempt.key, "PUT", at`/groups/${groupId}`, { storeIds, strategy: strategy.value });
       return { message: text.groupSaved() };
     },
   });

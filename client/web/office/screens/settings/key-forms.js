@@ -6,7 +6,6 @@ import { isDevice, isOwn, newSecret, readKey, rolesOf } from "../../data/api-key
 import { at, request, write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { isUnchanged } from "../../data/precondition.js";
-import { hasVersion8 } from "../../data/viewer.js";
 import { text as common } from "../../messages/messages-office.js";
 import { overlaps, roleHints, roleNames, text } from "../../messages/setup/messages-office-access.js";
 import { InputError, checkbox, choice, field, input, select } from "../../parts/fields.js";
@@ -23,9 +22,7 @@ const MAX_KEY_STORES = 1000;
 const MAX_VALID_SECRETS = 8;
 
 /** @type {RoleName[]} */
-const FULL_ROLES = ["read", "sell", "stock", "admin"];
-/** @type {RoleName[]} They need model version 8. */
-const LIMITED_ROLES = ["floor", "till", "browse"];
+const ROLES = ["read", "sell", "stock", "admin", "floor", "till", "browse"];
 
 /** @type {[seconds: number, label: () => string][]} The first is the default. */
 const OVERLAPS = [
@@ -53,8 +50,7 @@ function generateSecret() {
 
 /** @param {Key} [old] */
 async function rightsFields(old) {
-  const offered = hasVersion8() ? [...FULL_ROLES, ...LIMITED_ROLES] : FULL_ROLES;
-  const boxes = offered.map((role) => ({ role, box: checkbox(`role-${role}`, old && rolesOf(old).includes(role)) }));
+  const boxes = ROLES.map((role) => ({ role, box: checkbox(`role-${role}`, old && rolesOf(old).includes(role)) }));
   const everywhere = checkbox("all-stores", old?.stores === null);
   const stores = await storeChoice(old?.stores ?? [], { most: MAX_KEY_STORES });
   const showScope = () => (stores.element.hidden = everywhere.checked);

@@ -6,7 +6,7 @@ import { dateTime } from "../../../shared/locale.js";
 import { RequestError } from "../../../shared/transport.js";
 import { isOwn, readKey, readKeys } from "../../data/api-keys.js";
 import { at } from "../../data/client.js";
-import { hasVersion9, viewer } from "../../data/viewer.js";
+import { viewer } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as common } from "../../messages/messages-office.js";
 import { text } from "../../messages/setup/messages-office-access.js";
@@ -55,7 +55,7 @@ export async function keyScreen({ ids: [name], signal }) {
   const secret = signal.aborted ? undefined : takeNewSecret(name);
   const actions = [
     actionLink(at`/activity/devices/${name}`, common.activity()),
-    hasVersion9() && dialogAction("rotate", text.rotate(), () => openRotate(key)),
+    dialogAction("rotate", text.rotate(), () => openRotate(key)),
     !isOwn(key) && dialogAction("change-rights", text.changeRights(), () => openKeyForm(key)),
     !isOwn(key) && revokeAction(key, "/settings/keys"),
   ];

@@ -2,7 +2,7 @@
 // The heading and tabs that the screens under Settings share.
 
 import { h } from "../../../shared/elements.js";
-import { hasVersion8, may, seesChain } from "../../data/viewer.js";
+import { may, seesChain } from "../../data/viewer.js";
 import { text as access } from "../../messages/setup/messages-office-access.js";
 import { text } from "../../messages/setup/messages-office-settings.js";
 import { page, tabs } from "../../parts/layout.js";
@@ -15,7 +15,7 @@ export function settingsPage(actions, ...content) {
   const views = [
     ["/settings", text.chain(), true],
     ["/settings/groups", text.groups(), seesChain()],
-    ["/settings/scale-labels", text.scaleLabels(), hasVersion8()],
+    ["/settings/scale-labels", text.scaleLabels(), true],
     ["/settings/devices", access.devices(), may.administer()],
     ["/settings/keys", access.keys(), may.administer()],
   ];

@@ -7,7 +7,6 @@ import { day } from "../../../shared/locale.js";
 import { amount } from "../../data/catalog.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
-import { hasVersion9 } from "../../data/viewer.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -40,7 +39,7 @@ function deliveryChoice(control, transfer) {
 /** @param {Row} opened */
 export async function openReceipt(opened) {
   const { storeId, itemId } = opened;
-  const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), hasVersion9() ? inbound(opened, "REQUESTED") : []]);
+  const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), inbound(opened, "REQUESTED")]);
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   const referenceField = field(goods.referenceOptional(), reference);

@@ -33,7 +33,7 @@ export async function readReview(stocktakeId) {
     /** After a posting, these include the items that it set to zero. */
     differences: lines.filter((line) => line.variance && (line.counted !== null || line.result === "BOOKED")),
     zeroable: stocktake.status === "OPEN" ? uncounted.filter(({ variance }) => variance) : [],
-    /** The version covers only the tallies, and only from model version 9 on. A late report can change a difference too. */
+    /** The version covers only the tallies. A late report can change a difference too. */
     fingerprint: JSON.stringify([
       stocktake.status,
       stocktake.heldItems,

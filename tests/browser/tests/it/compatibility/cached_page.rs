@@ -1,10 +1,10 @@
-//! This build replaces the page that a phone has cached from release 0.4, and keeps the URLs of that release's files.
+//! This build replaces the page that a phone has cached from release 0.4.
 
 use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{delivered_state, phone};
 use holdfast_kit::scenario::upgrade::{fixture_dir, start};
-use holdfast_kit::{Browser, Cluster, Office, eventually};
+use holdfast_kit::{Browser, eventually};
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
@@ -17,9 +17,6 @@ const CACHES: &str = "caches.keys().then(arguments[0]);";
 /// Release 0.4 does not have this module.
 const RUNS_THIS_BUILD: &str =
     "return performance.getEntriesByType('resource').some(({name}) => name.endsWith('/store-queue.js'));";
-/// The dashboard's modules for the panels that are now in the back office.
-const REMOVED_PANELS: [&str; 8] =
-    ["attention", "bars", "lookup", "names", "records", "report", "search", "worklists"];
 
 async fn queue(browser: &Browser) -> Value {
     browser.until("the stored rows are shown", "document.querySelector('#store-rows')").await;
@@ -74,28 +71,4 @@ async fn a_phone_that_cached_the_page_of_dc21c3a_upgrades_with_its_queue_whole()
     phone::wait_for_delivery(&browser).await;
     assert_contains("the cluster", &fixture.expected["delivered"], &delivered_state(&node).await);
     cluster.audit().await;
-}
-
-#[tokio::test]
-async fn the_files_of_dc21c3a_keep_their_urls_except_for_the_removed_panels() {
-    let release = ReleasedPage::unpack().release;
-    let mut cluster = Cluster::start_with_auth(1, &[]).await;
-    let node = cluster.leader_http().await.with_key(None);
-    let removed = REMOVED_PANELS.map(|name| format!("/dashboard/operator-{name}.js"));
-    for (path, headers) in release["headers"].as_object().unwrap() {
-        if removed.contains(path) {
-            node.get(path).await.expect_problem(404, "unknown_route");
-            continue;
-        }
-        assert_eq!(
-            headers["content-type"],
-            node.get(path).await.expect(200).header("content-type"),
-            "{path}"
-        );
-    }
-    let office = Office::start(&cluster, &[]).await;
-    let http = office.http();
-    for path in release["officePaths"].as_array().unwrap() {
-        assert_eq!(http.get(path.as_str().unwrap()).await.status, 200, "{path}");
-    }
 }

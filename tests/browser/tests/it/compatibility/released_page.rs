@@ -1,7 +1,6 @@
 //! The page of release 0.4, as its node served it.
 //!
-//! The archive has the body of each response. Its `release.json` has the service worker's `version`, the `headers` of each path, and
-//! the back office's files as `officePaths`.
+//! The archive has the body of each response. Its `release.json` has the service worker's `version` and the `headers` of each path.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

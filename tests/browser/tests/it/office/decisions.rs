@@ -31,7 +31,6 @@ async fn head_office_decides_on_held_refunds_disputes_and_merges() {
     find_documents_by_number(&desk, &admin).await;
     cancel_a_changed_delivery(&desk, &admin).await;
     preview_a_merge(&desk, &admin).await;
-    count_after_a_double_receipt(&desk, &admin).await;
     count_from_the_list(&desk, &admin).await;
     win_a_dispute(&desk, &admin).await;
 }
@@ -74,8 +73,16 @@ async fn count_from_the_list(desk: &Desk, admin: &Http) {
     desk.sees(".o-figures", "Found an error1 (100.0").await;
 }
 
-async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {
-    create(admin, "S1", "JUG", 0).await;
+/// Only a cluster at model version 10 raises the notice.
+#[tokio::test]
+async fn a_count_settles_a_stored_receipt_notice() {
+    let mut cluster = Cluster::start_with_auth(1, &["--hold-model-version"]).await;
+    let admin = cluster.leader_http().await;
+    let office = Office::start(&cluster, &[]).await;
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    desk.open("/").await;
+    desk.sign_in(ADMIN_KEY).await;
+    create(&admin, "S1", "JUG", 0).await;
     for (reporter, reference) in [("STAFF", "ALB-80"), ("TILL", "REC-7")] {
         let receipt = json!({"qty": 10, "reporter": reporter, "reference": reference});
         admin.post("/inventory/S1/items/JUG/receive", receipt).await.expect(200);
@@ -92,12 +99,6 @@ async fn count_after_a_double_receipt(desk: &Desk, admin: &Http) {
     desk.save("The count was saved").await;
     desk.sees(".o-problem", "All settled").await;
     assert_fields(&admin.get("/inventory/S1/items/JUG").await.body, json!({"onHand": 10}));
-
-    desk.open("/settings").await;
-    desk.act("edit-chain").await;
-    desk.click("[name=receipt-notices]", "").await;
-    desk.save("saved").await;
-    assert_eq!(admin.get("/config").await.body["receiptNotices"], 0);
 }
 
 /// Returns the path of a shared order, whose part in the manager's store is cancelled.

@@ -70,7 +70,6 @@ impl Chain {
         let mut cluster = Cluster::start_with_auth(1, &[]).await;
         let (http, dir) = (cluster.leader_http().await, tempfile::tempdir().unwrap());
         let cli = Cli::new(&current_bin(), &cluster, dir.path());
-        cli.text(&["cluster", "raise-model-version"]).await;
         let chain = Self {
             cluster,
             http,

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use holdfast_browser_tests::ean13;
 use holdfast_kit::devices::Device;
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cluster, Http, by_length, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -305,27 +304,4 @@ async fn the_copy_stays_right_when_the_stream_a_response_or_another_tab_lags() {
     browser.open(&phone.url("")).await;
     copy_has(&phone, "copy.rows.size === 2 && copy.lists.orders.length === 0").await;
     assert_eq!(loads(&phone), 2);
-}
-
-#[tokio::test]
-async fn below_model_version_8_the_page_sends_released_requests_until_the_version_is_raised() {
-    let (_fixture, cluster) = upgraded_cluster().await;
-    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
-    let admin = cluster.http(0);
-    admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);
-    stock(&admin, &[20, 20]).await;
-    phone.enrol(&admin, "phone").await;
-    copy_has(&phone, "Object.keys(copy.lists).length === 4").await;
-    Device::ReleasedPhone.assert_sends(STORE, &requests(&phone));
-
-    admin.post("/cluster/model-version", json!({"to": 8})).await.expect(200);
-    let a_minute_later = "const now = performance.now.bind(performance);
-        performance.now = () => now() + 60000;
-        dispatchEvent(new Event('offline'));";
-    phone.browser.run(a_minute_later).await;
-    copy_has(&phone, "copy.position.seq > 0").await;
-    apply(&admin, [rename(COLA, "Cherry cola")]).await;
-    phone.shows("#store-rows", "Cherry cola").await;
-    phone.in_sync().await;
-    assert_eq!(loads(&phone), 1);
 }

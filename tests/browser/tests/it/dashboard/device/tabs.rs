@@ -1,6 +1,6 @@
 //! Tests more tabs of the store view than a browser has connections to a node.
 
-use holdfast_kit::{Cluster, Http};
+use holdfast_kit::Cluster;
 use serde_json::json;
 
 use crate::dashboard::store_phone::{Item, Phone, STORE, apply, stock};
@@ -28,14 +28,6 @@ async fn all_show(phone: &Phone, on_hand: i64) {
     phone.browser.until(&format!("every tab is live and shows {on_hand}"), &script).await;
 }
 
-async fn tabs_follow_a_sale(phone: &Phone, admin: &Http) {
-    for _ in 0..TABS {
-        open_tab(phone, STORE).await;
-    }
-    COLA.sell(admin, 1).await;
-    all_show(phone, 19).await;
-}
-
 #[tokio::test]
 async fn tabs_share_one_stream_over_plain_http_and_replace_a_leader_that_closes() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
@@ -45,7 +37,11 @@ async fn tabs_share_one_stream_over_plain_http_and_replace_a_leader_that_closes(
     stock(&admin, &[20]).await;
     phone.browser.open(&phone.enrolment_link(&admin, "phone").await.replace("127.0.0.1", "shop.test")).await;
     phone.shows("[data-key=storage]", "Ask for an https address").await;
-    tabs_follow_a_sale(&phone, &admin).await;
+    for _ in 0..TABS {
+        open_tab(&phone, STORE).await;
+    }
+    COLA.sell(&admin, 1).await;
+    all_show(&phone, 19).await;
 
     // A tab that polled would need a request for each of these sales.
     let streams = || phone.link.requests().iter().filter(|request| request.starts_with("GET /feed")).count();
@@ -76,23 +72,4 @@ async fn tabs_of_different_stores_leave_connections_for_each_other() {
     let sale = |store| json!({"op": "sale", "storeId": store, "itemId": COLA.id(), "qty": 1});
     apply(&admin, stores().map(sale)).await;
     all_show(&phone, 19).await;
-}
-
-mod full_length {
-    use holdfast_kit::scenario::upgrade::upgraded_cluster;
-    use serde_json::json;
-
-    use super::tabs_follow_a_sale;
-    use crate::dashboard::store_phone::{Phone, stock};
-
-    #[tokio::test]
-    async fn tabs_stay_live_below_model_version_8() {
-        let (_fixture, cluster) = upgraded_cluster().await;
-        let Some(phone) = Phone::start_whole(&cluster.endpoints(), &[]).await else { return };
-        let admin = cluster.http(0);
-        admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);
-        stock(&admin, &[20]).await;
-        phone.enrol(&admin, "phone").await;
-        tabs_follow_a_sale(&phone, &admin).await;
-    }
 }

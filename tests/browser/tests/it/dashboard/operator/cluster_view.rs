@@ -200,9 +200,6 @@ async fn an_empty_cluster_shows_a_placeholder_in_every_panel() {
     ] {
         shows(&browser, selector, text).await;
     }
-    // A bookmark of a former panel leads to the note that says where it is.
-    browser.run("location.hash = 'report';").await;
-    shows(&browser, "#moved[open]", "Reports").await;
     browser.screenshot("dashboard-empty").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new());
     let http = cluster.http(0);

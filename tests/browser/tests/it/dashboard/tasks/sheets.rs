@@ -1,8 +1,7 @@
 //! Tests stock changes in the dashboard's store view, in a real browser. Each task is checked against the cluster's state. The tests
 //! are skipped without a browser.
 
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{ADMIN_KEY, Browser};
+use holdfast_kit::ADMIN_KEY;
 use serde_json::{Value, json};
 
 use crate::dashboard::store_page::{ENTER, StorePage, element, line};
@@ -445,49 +444,4 @@ async fn a_mistake_is_undone_and_both_views_show_the_reversal_with_its_sign() {
         page.shows("#feed", text).await;
     }
     page.cluster.audit().await;
-}
-
-#[tokio::test]
-async fn below_model_version_7_conflicts_are_detected_by_rereading_and_the_version_is_not_raised() {
-    let Some(browser) = Browser::start().await else { return };
-    let (_fixture, cluster) = upgraded_cluster().await;
-    let page = StorePage { browser, admin: cluster.http(0), cluster };
-    page.admin.post("/cluster/model-version", json!({"to": 6})).await.expect(200);
-    let row = json!({"storeId": "S1", "itemId": "TEA", "available": 20});
-    page.admin.post("/admin/newSKU", row).await.expect(201);
-    page.paid_order("WEB-1", &[line("S1", "TEA", 2)]).await;
-    let block = create_block(&page, "TEA", 3).await;
-    announce_delivery(&page, "TEA", 6).await;
-
-    page.open(ADMIN_KEY, "#view=store&store=S1&tab=pick").await;
-    page.click("[aria-label='Hand over WEB-1']").await;
-    page.save("handed over WEB-1").await;
-    page.scan("TEA").await;
-    page.click("[data-action=receive]").await;
-    page.click("[data-action=all-expected]").await;
-    page.save("received 6 × TEA").await;
-    page.click("[data-action=write-off]").await;
-    page.fill("[name=qty]", "1").await;
-    let one = json!({"lines": [line("S1", "TEA", 1)]});
-    page.admin.post_with_key(&format!("/blocks/{block}/write-off"), "colleague", one).await.expect(200);
-    page.submit().await;
-    page.shows("dialog .said", CHANGED).await;
-    page.cancel().await;
-    page.shows("[data-key=blocks] .s-qty", "2 ×").await;
-    page.click("[data-action=write-off]").await;
-    page.save("wrote off 2 × TEA").await;
-    page.has("[data-action=undo], [data-action=undo-last], [data-action=send]", 0).await;
-    for (action, message) in [("waste", "waste of 1"), ("return", "took back 1"), ("delivery", "received 1")]
-    {
-        page.click(&format!("[data-action={action}]")).await;
-        page.save(message).await;
-    }
-    page.click("[data-action=count]").await;
-    page.fill("[name=counted]", "20").await;
-    page.save("20 on hand").await;
-    assert_eq!(page.fields("/cluster", &["modelVersion"]).await, json!([6]));
-
-    page.admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);
-    page.admin.post(&format!("{TEA}/sale"), json!({"qty": 1})).await.expect(200);
-    page.shows("[data-action=undo]", "Undo").await;
 }
