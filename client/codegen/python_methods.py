@@ -17,7 +17,7 @@ ID_PREFIXES = {
 SCALARS = {"string": "str", "integer": "int", "boolean": "bool"}
 # The path parameters that are not ids.
 PATH_TYPES = {"seq": "int", "name": "str"}
-# The parameter and the value of each filter whose released form does not follow from its schema.
+# The parameter and the value of each filter whose form does not follow from its schema.
 FILTERS = {
     "from": ("first_day: str | date | None = None", "first_day"),
     "to": ("last_day: str | date | None = None", "last_day"),
@@ -113,7 +113,6 @@ def write(method: Method, target: str, inputs: Container[str]) -> tuple[list[str
         parameters = [f"{snake(name)}: {value_type(it)}" for name, it in fields]
         values = {name: f"as_list({snake(name)})" if "items" in it else snake(name) for name, it in fields}
         parts = [dictionary(values)] if values else []
-        # An older node refuses an unknown field, even if it is null.
         for name in operation.options:
             parts.append(f"({{}} if {snake(name)} is None else {dictionary({name: snake(name)})})")
         body = " | ".join(parts) or "None"

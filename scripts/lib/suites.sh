@@ -25,6 +25,7 @@ install_tools_of() {
     kafka) $system javac mvn ;;
     keycloak) $system chromedriver javac mvn ;;
     medusa | tryton) $system postgres ;;
+    upgrade) install_tools_of e2e; install_tools_of sdks ;;
   esac
 }
 
@@ -51,7 +52,7 @@ run_steps_of() {
       ;;
     sdks)
       if [ -n "$short" ]; then
-        step --optional "released Python programs and the shop" limited scripts/sdk-python test tests/test_{compatibility,shop}.py
+        step --optional "Python guide, methods and shop" limited scripts/sdk-python test tests/test_{package,methods,shop}.py -k 'not static_checks'
         return
       fi
       step --optional "TypeScript SDK" limited scripts/sdk-typescript test

@@ -9,7 +9,7 @@ import pytest
 from fakes import DROP, Request
 
 import holdfast
-from holdfast.sync_service_types import AnyStoreEvent
+from holdfast.sync_service_types import StoreEvent
 
 
 def unique() -> str:
@@ -80,7 +80,7 @@ def test_a_store_event_names_its_item_by_code(connect: Any, store: str) -> None:
     client.create_sku({"storeId": store, "itemId": item_id, "available": 20})
     client.put_catalog_item(item_id, {"codes": [{"code": code, "qty": 6}]})
     now = datetime.now(UTC).isoformat()
-    events: list[AnyStoreEvent] = [
+    events: list[StoreEvent] = [
         {"eventId": it, "occurredAt": now, "type": "SALE", "code": it, "qty": 2} for it in (code, unique())
     ]
     sync = connect(endpoints=os.environ["HOLDFAST_SYNC"])

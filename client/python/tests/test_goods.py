@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 import holdfast
-from holdfast.sync_service_types import AnyStoreEvent
+from holdfast.sync_service_types import StoreEvent
 
 
 def lines(store: str, qty: int) -> list[Any]:
@@ -129,7 +129,7 @@ def test_equal_refund_ids_get_different_keys(connect: Any, store: str) -> None:
 def test_store_events_hand_over_an_order_and_void_a_sale(connect: Any, store: str) -> None:
     client = connect()
     order_id = paid_order(client, store, 2)
-    events: list[AnyStoreEvent] = [
+    events: list[StoreEvent] = [
         {
             "eventId": "1",
             "occurredAt": minutes_ago(3),

@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 
 PROJECT = Path(__file__).parent.parent
-GUIDE = PROJECT.parent.parent / "docs" / "guides" / "python-sdk.md"
+DOCS = Path(os.environ.get("HOLDFAST_RELEASE_DOCS", PROJECT.parent.parent / "docs"))
+GUIDE = DOCS / "guides" / "python-sdk.md"
 
 
 def run(*command: str | Path, cwd: Path = PROJECT) -> str:
@@ -19,7 +20,9 @@ def run(*command: str | Path, cwd: Path = PROJECT) -> str:
     return result.stdout
 
 
-@pytest.mark.parametrize("check", ["ruff check", "ruff format --check", "mypy"])
+@pytest.mark.parametrize(
+    "check", ["ruff check", "ruff format --check", "mypy", "mypy tests/typed_requests.py"]
+)
 def test_static_checks(check: str) -> None:
     run(sys.executable, "-m", *check.split())
 

@@ -27,7 +27,6 @@ import holdfast
         ({"token_provider": "secret"}, "function"),
         ({"token_provider": str, "api_key": "secret"}, "not both"),
         ({"timeout": 0}, "timeout"),
-        ({"plain_dicts": "no"}, "plain_dicts"),
     ],
 )
 def test_a_bad_setting_names_its_cause(options: dict[str, Any], message: str) -> None:

@@ -41,9 +41,7 @@ def both(serve: Any) -> TwoSites:
     return TwoSites(serve)
 
 
-@pytest.mark.parametrize("more", [{"learners": [2]}, {}])
-def test_concurrent_first_writes_go_to_the_successor(connect: Any, both: TwoSites, more: Any) -> None:
-    both.old.announce(1, 1, both.endpoints, **more)
+def test_concurrent_first_writes_go_to_the_successor(connect: Any, both: TwoSites) -> None:
     both.promote()
     client = connect(both.endpoints)
     with ThreadPoolExecutor(15) as threads:

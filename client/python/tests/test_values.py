@@ -79,7 +79,6 @@ def test_absent_lists_read_as_empty(connect: Any, store: str) -> None:
     [outcome] = client.batch([{"op": "placeOrder", **one_unit(store)}])
     for order in (placed, outcome["body"], next(client.orders(store_id=store))):
         assert order["refunds"] == order["fulfillments"] == order["returns"] == []
-        assert "fulfillments" not in order
     assert client.store_status(store)["silences"] == []
     assert (
         client.availability({"itemIds": ["A"], "storeIds": [store]})["items"][0]["stores"][0]["incoming"]

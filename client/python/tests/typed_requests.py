@@ -1,4 +1,4 @@
-"""Uses of the request types that mypy must accept. test_compatibility.py checks this file."""
+"""Uses of the request types that mypy must accept. test_package.py checks this file."""
 
 from datetime import datetime
 

@@ -69,28 +69,6 @@ def add_agent_members(document: bytes) -> bytes:
     return json.dumps(parsed).encode()
 
 
-def keep_released_store_event(document: bytes) -> bytes:
-    """Narrows `StoreEvent` to its released types, and adds the whole schema as `AnyStoreEvent`.
-
-    Callers' code relies on its `itemId`, which newer types of event lack.
-    """
-    parsed = json.loads(document)
-    schemas = parsed["components"]["schemas"]
-    event = schemas["AnyStoreEvent"] = schemas["StoreEvent"]
-    newer = ("lines", "blockId", "voidsEventId", "code")
-    schemas["StoreEvent"] = {
-        **event,
-        "description": "A sale, receipt, return or count. `AnyStoreEvent` has every type of event.",
-        "properties": {
-            **{name: schema for name, schema in event["properties"].items() if name not in newer},
-            "itemId": {"$ref": "#/components/schemas/ItemId"},
-            "type": {"type": "string", "enum": ["SALE", "RECEIPT", "RETURN", "COUNT"]},
-        },
-        "required": [*event["required"], "itemId"],
-    }
-    return json.dumps(parsed).encode()
-
-
 def run_generator(document: bytes, header: str) -> str:
     command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
     return subprocess.run(command, input=document, stdout=subprocess.PIPE, check=True).stdout.decode()
@@ -98,7 +76,7 @@ def run_generator(document: bytes, header: str) -> str:
 
 def generate_types(service: str, document: bytes, output: Path) -> None:
     if service == "sync":
-        document = keep_released_store_event(add_agent_members(document))
+        document = add_agent_members(document)
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
     source = run_generator(document, header)
     # Before Python 3.12, pydantic accepts only the TypedDict of typing_extensions.
@@ -107,7 +85,7 @@ def generate_types(service: str, document: bytes, output: Path) -> None:
     if service == "node":
         widened = use_python_classes(run_generator(accept_python_values(document), header))
         output.with_name("inputs.py").write_text(header + inputs_module(widened))
-        # _core/responses.py makes these lists read as empty.
+        # _core/responses.py adds these lists when they are absent.
         source = re.sub(r"(NotRequired\[list.*\n.*)Absent( if there are none)", r"\1Empty\2", source)
     # mypy narrows a union by `"itemId" in record` only if its members are final. The generator's
     # --class-decorators does not apply to TypedDicts.

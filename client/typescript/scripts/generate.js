@@ -18,12 +18,8 @@ import { Agent, fetch } from "undici";
  * @typedef {{ paths: Paths, webhooks?: Paths, components: { schemas: Record<string, Schema> } }} Document
  */
 
-/** Schema names that would shadow a global type, or that a released type keeps. */
-const RENAMED = new Map([
-  ["Record", "LedgerRecord"],
-  ["StoreEvent", "AnyStoreEvent"],
-  ["Events", "AnyEvents"],
-]);
+/** Schema names that would shadow a global type. */
+const RENAMED = new Map([["Record", "LedgerRecord"]]);
 
 /** Keywords that only add comment lines to the output. */
 const ANNOTATIONS = new Set(["format", "examples", "example", "default", "title"]);
@@ -106,26 +102,6 @@ function compact(source) {
     .replace(/^(?: {4})+/gm, (indentation) => " ".repeat(indentation.length / 2));
 }
 
-/**
- * The released `StoreEvent`. Callers' code relies on its `itemId`, which newer types of event lack.
- * @param {Schema} anyEvent @returns {Schema}
- */
-function releasedStoreEvent(anyEvent) {
-  const { properties, required } = /** @type {{ properties: Schema, required: string[] }} */ (anyEvent);
-  const newer = ["lines", "blockId", "voidsEventId", "code"];
-  const kept = Object.entries(properties).filter(([name]) => !newer.includes(name));
-  return {
-    ...anyEvent,
-    description: "A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event.",
-    properties: {
-      ...Object.fromEntries(kept),
-      itemId: { $ref: "#/components/schemas/ItemId" },
-      type: { type: "string", enum: ["SALE", "RECEIPT", "RETURN", "COUNT"] },
-    },
-    required: [...required, "itemId"],
-  };
-}
-
 /** Adds the members that only a store's agent has to the sync service's schemas. @param {Document} sync */
 async function addAgentMembers(sync) {
   /** @type {{ members: Record<string, Schema>, schemas: Record<string, Schema> }} */
@@ -181,20 +157,6 @@ const schemas = [];
 for (const name of used) {
   if (!definitions.has(name)) throw new Error(`no document defines the schema ${name}`);
   schemas.push({ name: RENAMED.get(name) ?? name, schema: reduce(definitions.get(name), (other) => used.add(other)) });
-}
-const storeEvent = releasedStoreEvent(definitions.get("StoreEvent") ?? {});
-schemas.push({ name: "StoreEvent", schema: reduce(storeEvent, () => undefined) });
-// The released `Events` keeps to `StoreEvent`, and the route takes either body.
-for (const entry of [...schemas]) {
-  const json = JSON.stringify(entry.schema);
-  const [released, any] = ["Events", "AnyEvents"].map((name) => JSON.stringify({ $ref: `#/components/schemas/${name}` }));
-  if (entry.name === "AnyEvents") schemas.push({ name: "Events", schema: JSON.parse(json.replaceAll("/AnyStoreEvent", "/StoreEvent")) });
-  if (entry.name === "Routes") entry.schema = JSON.parse(json.replaceAll(`${any}`, `{"oneOf":[${released},${any}]}`));
-}
-// The route that extends an order was released with the body of the one that extends a hold, and takes either.
-for (const entry of schemas.filter(({ name }) => name === "Routes")) {
-  const [released, own] = ["Extend", "ExtendOrder"].map((name) => JSON.stringify({ $ref: `#/components/schemas/${name}` }));
-  entry.schema = JSON.parse(JSON.stringify(entry.schema).replaceAll(`${own}`, `{"oneOf":[${released},${own}]}`));
 }
 schemas.sort((a, b) => (a.name < b.name ? -1 : 1));
 

@@ -96,54 +96,6 @@ export interface components {
       /** The store. */
       storeId: StoreId;
     };
-    AnyEvents: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
-    /** An event reported by a store. */
-    AnyStoreEvent: {
-      asOfSeq?: number | null;
-      /** The block that has the units of a `WASTE`. */
-      blockId?: HoldId | null;
-      /** Whether a `COUNT` only restates the books. */
-      bookEntry?: boolean | null;
-      /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
-      code?: Code | null;
-      counted?: number | null;
-      /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9. */
-      delta?: number | null;
-      eventId: EventId;
-      /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
-      itemId?: ItemId | null;
-      /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
-      lastSeenSeq?: number | null;
-      /** The units that left in a `FULFILLMENT`. */
-      lines?: EventLine[] | null;
-      occurredAt: string;
-      /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
-      orderId?: OrderId | null;
-      /** The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have taken, it stands in place of `orderId`. The units are booked once, even if others report them too. */
-      orderReference?: Reference | null;
-      qty?: Quantity | null;
-      /** Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9. */
-      qtyCounts?: QtyCounts | null;
-      reason?: Reason | null;
-      reference?: Reference | null;
-      /** The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line. */
-      replacesItemId?: ItemId | null;
-      /** The open units that a `SUBSTITUTION` replaces. */
-      replacesQty?: Quantity | null;
-      /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
-      reporter?: Reporter | null;
-      /** The import that a `COUNT` or a `RECEIPT` belongs to. */
-      runId?: RunId | null;
-      /** Whether the units of a `WASTE` went back to their supplier, which is no loss. */
-      toSupplier?: boolean | null;
-      /** The transfer or expected delivery that a `RECEIPT` settles. */
-      transferId?: TransferId | null;
-      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT";
-      /** The event that a `VOID` takes back. It need not have arrived yet. */
-      voidsEventId?: EventId | null;
-      /** For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it. */
-      sentAt?: string;
-    };
     /** An API key's name and permissions, without its secret. */
     ApiKey: {
       /** The creation time in RFC 3339. */
@@ -3062,7 +3014,7 @@ export interface components {
       };
       "POST /orders/{orderId}/extend": {
         path: { orderId: OrderId; };
-        body: Extend | ExtendOrder;
+        body: ExtendOrder;
         response: Order;
       };
       "POST /orders/{orderId}/fulfillments": {
@@ -3332,7 +3284,7 @@ export interface components {
       };
       "POST /stores/{storeId}/events": {
         path: { storeId: StoreId; };
-        body: Events | AnyEvents;
+        body: Events;
         response: EventResults;
       };
       "GET /stores/{storeId}/subscriptions": {
@@ -4095,18 +4047,25 @@ export interface components {
       /** The state that it is in now. */
       tradingState: TradingState;
     };
-    /** A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event. */
+    /** An event reported by a store. */
     StoreEvent: {
       asOfSeq?: number | null;
+      /** The block that has the units of a `WASTE`. */
+      blockId?: HoldId | null;
       /** Whether a `COUNT` only restates the books. */
       bookEntry?: boolean | null;
+      /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
+      code?: Code | null;
       counted?: number | null;
       /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9. */
       delta?: number | null;
       eventId: EventId;
-      itemId: ItemId;
+      /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
+      itemId?: ItemId | null;
       /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
       lastSeenSeq?: number | null;
+      /** The units that left in a `FULFILLMENT`. */
+      lines?: EventLine[] | null;
       occurredAt: string;
       /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
@@ -4129,7 +4088,9 @@ export interface components {
       toSupplier?: boolean | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
-      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT";
+      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT";
+      /** The event that a `VOID` takes back. It need not have arrived yet. */
+      voidsEventId?: EventId | null;
       /** For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it. */
       sentAt?: string;
     };
@@ -4520,8 +4481,6 @@ export type Agreement = components['schemas']['Agreement'];
 export type AgreementList = components['schemas']['AgreementList'];
 export type AgreementResult = components['schemas']['AgreementResult'];
 export type AgreementWithdrawal = components['schemas']['AgreementWithdrawal'];
-export type AnyEvents = components['schemas']['AnyEvents'];
-export type AnyStoreEvent = components['schemas']['AnyStoreEvent'];
 export type ApiKey = components['schemas']['ApiKey'];
 export type ApiKeyList = components['schemas']['ApiKeyList'];
 export type ArchiveRange = components['schemas']['ArchiveRange'];

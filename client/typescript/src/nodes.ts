@@ -31,7 +31,7 @@ interface Health {
   nodeId: number | undefined;
 }
 
-/** Returns undefined for a server that sends no topology: an order or sync service, or an older node. */
+/** Returns undefined for a server that sends no topology: an order or sync service, or a node that has no cluster yet. */
 export function parseTopology(header: string | null): Topology | undefined {
   const value = parseObject(header ?? "");
   if (!value || typeof value.term !== "number" || !Array.isArray(value.members)) return undefined;
@@ -49,7 +49,7 @@ export function parseTopology(header: string | null): Topology | undefined {
     leaderId: typeof value.leaderId === "number" ? value.leaderId : undefined,
     members,
     replaces: Array.isArray(value.replaces) ? value.replaces.map(String) : [],
-    learners: Array.isArray(value.learners) ? value.learners.map(Number) : undefined,
+    learners: Array.isArray(value.learners) ? value.learners.map(Number) : [],
   };
 }
 

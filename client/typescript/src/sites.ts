@@ -17,8 +17,7 @@ export interface SiteView {
   epoch: string;
   nodeId: number;
   replaces: string[];
-  /** Nodes before release 0.5 do not send it. */
-  learners: number[] | undefined;
+  learners: number[];
 }
 
 export class Sites {
@@ -90,8 +89,8 @@ export class Sites {
     if (!view) return;
     for (const epoch of view.replaces) this.#replacedEpochs.add(epoch);
     if (view.replaces.length > 0) this.#successorEpochs.add(view.epoch);
-    this.#hasSeenStandby ||= view.replaces.length > 0 || (view.learners?.length ?? 0) > 0;
-    this.#isStandbyRuledOut ||= view.learners?.length === 0;
+    this.#hasSeenStandby ||= view.replaces.length > 0 || view.learners.length > 0;
+    this.#isStandbyRuledOut ||= view.learners.length === 0;
   }
 
   unreachable(node: string): void {
@@ -118,7 +117,7 @@ export class Sites {
 
   #isVoter(node: string): boolean {
     const view = this.#views.get(node);
-    return view?.learners !== undefined && !view.learners.includes(view.nodeId);
+    return view !== undefined && !view.learners.includes(view.nodeId);
   }
 
   #checkProbeGap(): void {

@@ -2,7 +2,7 @@
 import { platform } from "#platform";
 import { HoldfastError, InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
 import type { ErrorCode, Hold, NewHold } from "./generated.js";
-import type { CallOptions, WriteOptions } from "./options.js";
+import type { CallOptions } from "./options.js";
 
 /** `signal` applies only to creating the hold, because confirming or releasing it must not be cut short. */
 export interface WithHoldOptions extends CallOptions {
@@ -32,12 +32,8 @@ export async function withHold<Result>(
   client: HoldClient,
   request: NewHold,
   block: (hold: Hold) => Result | PromiseLike<Result>,
-  { signal, timeoutMs, traceparent, idempotencyKey, onReleaseError = warn }: WithHoldOptions & WriteOptions,
+  { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
 ): Promise<Result> {
-  if (idempotencyKey !== undefined) {
-    // Released programs may pass one, so it is no error.
-    platform.warn("withHold ignores idempotencyKey: to sell at most once, give the hold a holdId");
-  }
   const options = { timeoutMs, traceparent };
   const release = async (holdId: string): Promise<void> => {
     try {

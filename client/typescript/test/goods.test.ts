@@ -157,6 +157,6 @@ test("store events hand over an order, settle a delivery, report waste and void 
     { idempotent: true },
   );
   for (const { status, problem } of body.results) assert.deepEqual([status, problem], ["APPLIED", undefined]);
-  const { onHand, committed, incoming } = await client.row(storeId, sale.itemId);
+  const { onHand, committed, incoming } = await client.row(storeId, one.itemId);
   assert.deepEqual([onHand, committed, incoming], [13, 0, 0]);
 });

@@ -35,15 +35,12 @@ for (const [name, { Client }] of Object.entries({ "holdfast-sdk": sdk, "holdfast
 
   describe(name, () => {
     test("concurrent first writes share one survey and go to the successor", async (t) => {
-      for (const learners of [[2], undefined]) {
-        const { old, standby, promoted, endpoints } = await twoSites(t);
-        old.onProbe = topology(1, 1, [old, standby], { learners });
-        standby.onProbe = promoted;
-        const client = connect(t, endpoints);
-        await Promise.all(Array.from({ length: 15 }, () => client.sale(...sale)));
-        assert.equal(old.requests.length, 0);
-        assert.ok(standby.probes.length < 15);
-      }
+      const { old, standby, promoted, endpoints } = await twoSites(t);
+      standby.onProbe = promoted;
+      const client = connect(t, endpoints);
+      await Promise.all(Array.from({ length: 15 }, () => client.sale(...sale)));
+      assert.equal(old.requests.length, 0);
+      assert.ok(standby.probes.length < 15);
     });
 
     test("neither a hint nor a failure leads to the old site or to an unknown epoch", async (t) => {

@@ -84,14 +84,6 @@ test("a hold that may have been created is released", async (t) => {
   assert.equal(node.requests[1]?.url, `/holds/${ids.holdId}/release`);
 });
 
-test("an idempotency key causes a warning, because it does not cover the block", async (t) => {
-  const node = await serve(t, json({ holdId: "H-1", status: "HELD" }), json({}));
-  const warn = t.mock.method(process, "emitWarning", () => undefined);
-  const options = { timeoutMs: 4000, idempotencyKey: "k" };
-  assert.equal(await connect(t, node.address).withHold({ lines: [] }, () => "paid", options), "paid");
-  assert.match(String(warn.mock.calls[0]?.arguments[0]), /ignores idempotencyKey/);
-});
-
 test("a lost confirmation names the hold to confirm", async (t) => {
   const node = await serve(t, json({ holdId: "H-1", status: "HELD" }), html(200));
   const error = await failure(connect(t, node.address).withHold({ lines: [] }, String), OutcomeUnknownError);

@@ -1372,89 +1372,6 @@ class StoreAvailability(TypedDict):
 
 @final
 class StoreEvent(TypedDict):
-    """A sale, receipt, return or count. `AnyStoreEvent` has every type of event."""
-
-    asOfSeq: NotRequired[int | None]
-    bookEntry: NotRequired[bool | None]
-    """Whether a `COUNT` only restates the books."""
-    counted: NotRequired[int | None]
-    delta: NotRequired[int | None]
-    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
-    eventId: EventId
-    itemId: ItemId
-    lastSeenSeq: NotRequired[int | None]
-    """
-    In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
-    record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
-    """
-    occurredAt: str
-    orderId: NotRequired[OrderId | None]
-    """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
-    orderReference: NotRequired[Reference | None]
-    """
-    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
-    taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
-    """
-    qty: NotRequired[Quantity | None]
-    qtyCounts: NotRequired[QtyCounts | None]
-    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
-    reason: NotRequired[Reason | None]
-    reference: NotRequired[Reference | None]
-    replacesItemId: NotRequired[ItemId | None]
-    """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
-    replacesQty: NotRequired[Quantity | None]
-    """The open units that a `SUBSTITUTION` replaces."""
-    reporter: NotRequired[Reporter | None]
-    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
-    runId: NotRequired[RunId | None]
-    """The import that a `COUNT` or a `RECEIPT` belongs to."""
-    toSupplier: NotRequired[bool | None]
-    """Whether the units of a `WASTE` went back to their supplier, which is no loss."""
-    transferId: NotRequired[TransferId | None]
-    """The transfer or expected delivery that a `RECEIPT` settles."""
-    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
-    sentAt: NotRequired[str]
-    """For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it."""
-
-
-@final
-class TillComparison(TypedDict):
-    """A comparison of a till's stock with the store's balances."""
-
-    differingRows: int
-    """The number of those that differ, or of which only one side has stock."""
-    largest: NotRequired[list[TillDifference]]
-    """The largest differences, largest first. The cluster keeps ten."""
-    rows: int
-    """The number of items that either side knows."""
-
-
-@final
-class Wanted(TypedDict):
-    """A request to create a subscription or rotate its secret."""
-
-    description: NotRequired[Description | None]
-    """An optional free-text note, returned when subscriptions are listed."""
-    orderEvents: NotRequired[bool]
-    """
-    Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
-    excludes `signals`. Defaults to `false`.
-    """
-    secret: NotRequired[Secret | None]
-    """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
-    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
-    """If not empty, only movements with one of these signals are delivered. Resets are still sent. Defaults to `[]`."""
-    subscriptionId: NotRequired[SubscriptionId | None]
-    """
-    The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret and enables
-    it, and the other fields must match the existing ones.
-    """
-    url: WebhookUrl
-    """The URL that messages are posted to."""
-
-
-@final
-class AnyStoreEvent(TypedDict):
     """An event reported by a store."""
 
     asOfSeq: NotRequired[int | None]
@@ -1509,6 +1426,42 @@ class AnyStoreEvent(TypedDict):
     """The event that a `VOID` takes back. It need not have arrived yet."""
     sentAt: NotRequired[str]
     """For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it."""
+
+
+@final
+class TillComparison(TypedDict):
+    """A comparison of a till's stock with the store's balances."""
+
+    differingRows: int
+    """The number of those that differ, or of which only one side has stock."""
+    largest: NotRequired[list[TillDifference]]
+    """The largest differences, largest first. The cluster keeps ten."""
+    rows: int
+    """The number of items that either side knows."""
+
+
+@final
+class Wanted(TypedDict):
+    """A request to create a subscription or rotate its secret."""
+
+    description: NotRequired[Description | None]
+    """An optional free-text note, returned when subscriptions are listed."""
+    orderEvents: NotRequired[bool]
+    """
+    Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
+    excludes `signals`. Defaults to `false`.
+    """
+    secret: NotRequired[Secret | None]
+    """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
+    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    """If not empty, only movements with one of these signals are delivered. Resets are still sent. Defaults to `[]`."""
+    subscriptionId: NotRequired[SubscriptionId | None]
+    """
+    The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret and enables
+    it, and the other fields must match the existing ones.
+    """
+    url: WebhookUrl
+    """The URL that messages are posted to."""
 
 
 @final

@@ -24,7 +24,7 @@ class AsyncBase:
     async def _send(self, kind: type[T], call: Call) -> T:
         # Responses are not validated, so fields and values that a newer server adds pass through.
         response = await self._backend.run(lambda session: session.call(call, self._options))
-        return cast("T", with_empty_lists(kind, response, self._options.plain_dicts))
+        return cast("T", with_empty_lists(kind, response))
 
     def _pages(
         self,
@@ -45,7 +45,7 @@ class AsyncBase:
                 raise ProtocolError(f"the response to GET {path} has no {field}")
             # A cursor can be 0.
             following = None if page.get("next") is None else str(page["next"])
-            records = [with_empty_lists(kind, it, self._options.plain_dicts) for it in page[field]]
+            records = [with_empty_lists(kind, it) for it in page[field]]
             return Page(records, following)
 
         return AsyncPages(fetch, None if cursor is None else str(cursor))

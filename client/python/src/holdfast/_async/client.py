@@ -42,7 +42,7 @@ class AsyncClient(
         attempt_timeout: The seconds for one attempt. It should exceed a node's own request timeout.
         connect_timeout: The seconds for connecting, and for a probe.
         coalesce: Sends concurrent writes to a node in one request. Each keeps its own retries and result.
-        plain_dicts: Returns records as plain dicts that contain their empty lists, as release 0.3 did.
+        plain_dicts: Has no effect: every record is a plain dict.
     """
 
     def __init__(
@@ -56,12 +56,9 @@ class AsyncClient(
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
         coalesce: bool = False,
-        plain_dicts: bool = False,
+        plain_dicts: bool = True,
     ) -> None:
-        self._options = CallOptions(
-            settings.positive_seconds("timeout", timeout),
-            plain_dicts=settings.boolean("plain_dicts", plain_dicts),
-        )
+        self._options = CallOptions(settings.positive_seconds("timeout", timeout))
         self._backend = AsyncBackend(
             settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout),
             coalesce=coalesce,
@@ -79,7 +76,7 @@ class AsyncClient(
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
         coalesce: bool = False,
-        plain_dicts: bool = False,
+        plain_dicts: bool = True,
     ) -> Self:
         """Reads HOLDFAST_ENDPOINTS, HOLDFAST_CA, and HOLDFAST_API_KEY or else HOLDFAST_API_KEY_FILE.
 
@@ -93,9 +90,7 @@ class AsyncClient(
             timeout=timeout,
             attempt_timeout=attempt_timeout,
             connect_timeout=connect_timeout,
-            # Only if set, because the constructor of an existing subclass may not take newer options.
-            **({} if coalesce is False else {"coalesce": coalesce}),
-            **({} if plain_dicts is False else {"plain_dicts": plain_dicts}),
+            coalesce=coalesce,
         )
 
     def with_options(
@@ -104,7 +99,7 @@ class AsyncClient(
         timeout: float | None = None,
         consistency: Consistency | None = None,
         traceparent: str | None = None,
-        plain_dicts: bool | None = None,
+        plain_dicts: bool = True,
     ) -> Self:
         """Returns a client with other options that shares this one's connections. Closing either closes both.
 
@@ -112,7 +107,7 @@ class AsyncClient(
             timeout: The seconds that a call, or an outage of the feed, may take. It may be `math.inf`.
             consistency: `local` reads a node's own state, which needs no quorum but may be stale.
             traceparent: The W3C trace context to send.
-            plain_dicts: Returns records as plain dicts that contain their empty lists.
+            plain_dicts: Has no effect: every record is a plain dict.
         """
         client = copy.copy(self)
         if timeout is not None:
@@ -121,9 +116,6 @@ class AsyncClient(
             client._options = replace(client._options, consistency=consistency)
         if traceparent is not None:
             client._options = replace(client._options, traceparent=header_value("traceparent", traceparent))
-        if plain_dicts is not None:
-            plain_dicts = settings.boolean("plain_dicts", plain_dicts)
-            client._options = replace(client._options, plain_dicts=plain_dicts)
         return client
 
     async def request(

@@ -46,7 +46,6 @@ class CallOptions:
     timeout: float
     consistency: Consistency | None = None
     traceparent: str | None = None
-    plain_dicts: bool = False
 
 
 def _parameter(name: str, value: object) -> str:

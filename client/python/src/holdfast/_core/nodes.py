@@ -228,7 +228,7 @@ class Nodes:
 
     @_locked
     def probed(self, node: str, view: Topology | None) -> None:
-        """Records a probe's response. A service, or a node of an older release, sends no topology."""
+        """Records a probe's response. A service, or a node that has no cluster yet, sends no topology."""
         self.has_probed = True
         self._sites.probed(node, view)
         if view and view.epoch in self._sites.replaced_epochs:

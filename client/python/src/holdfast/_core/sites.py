@@ -82,7 +82,7 @@ class Sites:
             self.replaced_epochs.update(view.replaces)
             self._successor_epochs.add(view.epoch)
         self._has_seen_standby |= bool(view.replaces or view.learners)
-        self._is_standby_ruled_out |= view.learners == ()
+        self._is_standby_ruled_out |= not view.learners
 
     def unreachable(self, node: str) -> None:
         if node not in self._down and self._is_voter(node):
@@ -108,7 +108,7 @@ class Sites:
 
     def _is_voter(self, node: str) -> bool:
         view = self._views.get(node)
-        return view is not None and view.learners is not None and view.node_id not in view.learners
+        return view is not None and view.node_id not in view.learners
 
     def _check_probe_gap(self) -> None:
         if time.monotonic() - self._probed_at > _MAX_PROBE_GAP_SECONDS:

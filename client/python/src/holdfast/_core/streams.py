@@ -51,8 +51,7 @@ def _parse_cursor(cursor: object) -> tuple[str | None, int] | None:
 class FeedPosition:
     """The cursor up to which a feed has been received."""
 
-    def __init__(self, after: str | int | None, *, is_filtered: bool, plain_dicts: bool) -> None:
-        self._plain_dicts = plain_dicts
+    def __init__(self, after: str | int | None, *, is_filtered: bool) -> None:
         self._is_filtered = is_filtered
         self._position = _parse_cursor(after)
         if after is not None and self._position is None:
@@ -86,4 +85,4 @@ class FeedPosition:
             if seq > expected and not self._is_filtered:
                 raise BrokenStreamError(f"the records between {self.cursor} and {cursor} are missing")
         self._position = position
-        return FeedEvent(str(cursor), with_empty_lists(types.Record, record, self._plain_dicts))
+        return FeedEvent(str(cursor), with_empty_lists(types.Record, record))

@@ -17,8 +17,7 @@ class Topology:
     leader_id: int | None
     members: dict[int, str]
     replaces: tuple[str, ...]
-    learners: tuple[int, ...] | None
-    """Nodes before release 0.5 do not send it."""
+    learners: tuple[int, ...]
 
     @staticmethod
     def parse(header: str) -> "Topology | None":
@@ -32,7 +31,7 @@ class Topology:
                 leader_id=view.get("leaderId"),
                 members={int(n): address for n, text in view["members"] if (address := address_of(text))},
                 replaces=tuple(map(str, view.get("replaces") or ())),
-                learners=None if view.get("learners") is None else tuple(map(int, view["learners"])),
+                learners=tuple(map(int, view.get("learners") or ())),
             )
         except (KeyError, TypeError, ValueError):
             return None

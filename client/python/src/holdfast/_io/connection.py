@@ -1,4 +1,4 @@
-"""A connection of `AsyncClient`: h11 on an asyncio socket. httpcore's own takes twice the CPU time."""
+"""A connection of `AsyncClient`: h11 on an asyncio socket. httpcore's own takes 60 % more CPU time."""
 
 import asyncio
 import select

@@ -183,9 +183,7 @@ class FeedReader(Reader[FeedEvent]):
     ) -> None:
         super().__init__(options, lock)
         self._filters = filters
-        self._position = FeedPosition(
-            after, is_filtered=any(filters.values()), plain_dicts=options.plain_dicts
-        )
+        self._position = FeedPosition(after, is_filtered=any(filters.values()))
         self.start = self._position.cursor
 
     def _call(self) -> Call:

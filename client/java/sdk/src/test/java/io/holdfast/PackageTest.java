@@ -1,6 +1,7 @@
 package io.holdfast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.tools.Programs;
@@ -37,7 +38,8 @@ class PackageTest {
     List<String> poms = blocks("xml");
     List<String> programs = blocks("java");
     String commands = blocks("sh").get(0);
-    assertEquals(4, programs.size());
+    assertEquals(blocks("text").size(), programs.size());
+    assertFalse(programs.isEmpty());
     Path sources = Files.createDirectories(project.resolve("src/main/java"));
     for (boolean usesSpring : List.of(false, true)) {
       Files.writeString(project.resolve("pom.xml"), poms.get(0)
@@ -55,7 +57,8 @@ class PackageTest {
   }
 
   private static List<String> blocks(String language) throws IOException {
-    String guide = Files.readString(Path.of("../../../docs/guides/java-sdk.md"));
+    String docs = System.getenv().getOrDefault("HOLDFAST_RELEASE_DOCS", "../../../docs");
+    String guide = Files.readString(Path.of(docs, "guides/java-sdk.md"));
     return Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(guide).results().map(it -> it.group(1)).toList();
   }
 }

@@ -49,8 +49,6 @@ class SitesTest {
 
   @Test
   void concurrentFirstWritesShareOneSurveyAndGoToTheSuccessor() {
-    // A node of release 0.4 names no learners.
-    third.onProbe(view(3, "'epoch':'old'"));
     Semaphore probes = promote();
     IntStream.range(0, 15).mapToObj(n -> client.async().retire("S1", "A")).toList().forEach(CompletableFuture::join);
     assertEquals(0, old.requests.size() + third.requests.size());

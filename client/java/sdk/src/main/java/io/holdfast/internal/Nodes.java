@@ -178,7 +178,7 @@ final class Nodes {
     state(node).isProbing = false;
   }
 
-  /** Records a probe's {@code Holdfast-Topology} header. A service, or a node of an older release, sends none. */
+  /** Records a probe's {@code Holdfast-Topology} header. A service, or a node that has no cluster yet, sends none. */
   synchronized void probed(String node, JsonNode view) {
     hasProbed = true;
     String seenEpoch = view.path("epoch").textValue();

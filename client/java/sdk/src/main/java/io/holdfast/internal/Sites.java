@@ -21,7 +21,7 @@ final class Sites {
   /** After this long without a probe, as in a process that was suspended, a survey is repeated. */
   private static final long MAX_PROBE_GAP_MS = 5000;
 
-  /** The last view from an address. Nodes before release 0.5 do not say whether they are voters. */
+  /** The last view from an address. */
   private record View(String epoch, boolean isVoter) {}
 
   private final List<String> seeds;
@@ -126,7 +126,7 @@ final class Sites {
   private void adopt(String node, JsonNode topology) {
     String epoch = topology.path("epoch").textValue();
     JsonNode learners = topology.path("learners");
-    boolean isVoter = learners.isArray();
+    boolean isVoter = true;
     for (JsonNode learner : learners) {
       isVoter &= !learner.equals(topology.path("nodeId"));
     }
@@ -136,7 +136,7 @@ final class Sites {
       successorEpochs.add(epoch);
     }
     hasSeenStandby |= !learners.isEmpty() || !replacedEpochs.isEmpty();
-    isStandbyRuledOut |= learners.isArray() && learners.isEmpty();
+    isStandbyRuledOut |= learners.isEmpty();
   }
 
   /** Whether the responses so far make further ones unnecessary. */
