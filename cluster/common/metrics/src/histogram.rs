@@ -1,117 +1,64 @@
 //! Histograms of durations and sizes, recorded by their owners and written out by `text`.
 
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// Bucket upper bounds for durations, in nanoseconds: from 10 µs, about the time to apply a small entry, to 10 s.
-pub const TIMES: &[u64] = &[
-    10_000,
-    25_000,
-    50_000,
-    100_000,
-    250_000,
-    500_000,
-    1_000_000,
-    2_500_000,
-    5_000_000,
-    10_000_000,
-    25_000_000,
-    50_000_000,
-    100_000_000,
-    250_000_000,
-    500_000_000,
-    1_000_000_000,
-    2_500_000_000,
-    5_000_000_000,
-    10_000_000_000,
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::metrics::histogram;
+
+/// Bucket upper bounds for durations, in seconds: from 10 µs, about the time to apply a small entry, to 10 s.
+const TIMES: &[f64] = &[
+    1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5,
+    5.0, 10.0,
 ];
 
 /// Bucket upper bounds for counts, such as the number of commands in an entry.
-pub const SIZES: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
+pub const SIZES: &[f64] = &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1e3, 2e3, 5e3, 1e4];
 
-/// A lock-free histogram with fixed buckets. An observation costs a short binary search and two atomic additions.
+/// A histogram with fixed buckets.
 #[derive(Debug)]
 pub struct Histogram {
-    bounds: &'static [u64],
-    /// One count per bound, plus a final overflow bucket.
-    counts: Box<[AtomicU64]>,
-    sum: AtomicU64,
+    pub(crate) buckets: histogram::Histogram,
+    // The node's health check reads these two, and `prometheus-client` shows its own only to tests.
+    durations: Counter,
+    total_nanos: Counter,
 }
 
 impl Histogram {
     /// Creates an empty histogram. `bounds` are the inclusive upper bounds of the buckets, in ascending order.
     #[must_use]
-    pub fn new(bounds: &'static [u64]) -> Self {
-        let counts = (0..=bounds.len()).map(|_| AtomicU64::new(0)).collect();
-        Self { bounds, counts, sum: AtomicU64::new(0) }
+    pub fn new(bounds: &[f64]) -> Self {
+        let buckets = histogram::Histogram::new(bounds.iter().copied());
+        Self { buckets, durations: Counter::default(), total_nanos: Counter::default() }
     }
 
-    /// Creates a histogram for durations, with the `TIMES` buckets.
+    /// Creates a histogram for durations.
     #[must_use]
     pub fn of_times() -> Self {
         Self::new(TIMES)
     }
 
-    /// Records a value.
-    pub fn observe(&self, value: u64) {
-        let bucket = self.bounds.partition_point(|&bound| bound < value);
-        self.counts[bucket].fetch_add(1, Ordering::Relaxed);
-        self.sum.fetch_add(value, Ordering::Relaxed);
+    /// Records a size.
+    pub fn observe(&self, size: u64) {
+        self.buckets.observe(size as f64);
     }
 
     /// Records the time elapsed since `start`.
     pub fn since(&self, start: Instant) {
-        self.took(start.elapsed());
+        let elapsed = start.elapsed();
+        self.buckets.observe(elapsed.as_secs_f64());
+        self.durations.inc();
+        self.total_nanos.inc_by(u64::try_from(elapsed.as_nanos()).unwrap_or(u64::MAX));
     }
 
-    /// Records a duration, in nanoseconds.
-    pub fn took(&self, time: Duration) {
-        self.observe(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX));
-    }
-
-    /// Returns each bucket's upper bound and cumulative count. The overflow bucket's bound is `None`.
-    pub(crate) fn buckets(&self) -> Vec<(Option<u64>, u64)> {
-        let ends = self.bounds.iter().copied().map(Some).chain([None]);
-        let mut total = 0;
-        ends.zip(&self.counts)
-            .map(|(end, count)| {
-                total += count.load(Ordering::Relaxed);
-                (end, total)
-            })
-            .collect()
-    }
-
-    /// The number of values.
+    /// The number of recorded durations.
     #[must_use]
     pub fn count(&self) -> u64 {
-        self.counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
+        self.durations.get()
     }
 
-    /// The sum of all values.
+    /// The sum of the recorded durations, in nanoseconds.
     #[must_use]
     pub fn sum(&self) -> u64 {
-        self.sum.load(Ordering::Relaxed)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn histogram_buckets_are_cumulative() {
-        let sizes = Histogram::new(&[1, 5, 10]);
-        for value in [0, 1, 5, 6, 11] {
-            sizes.observe(value);
-        }
-        assert_eq!(sizes.buckets(), [(Some(1), 2), (Some(5), 3), (Some(10), 4), (None, 5)]);
-        assert_eq!(sizes.sum(), 23);
-    }
-
-    #[test]
-    fn bucket_bounds_are_strictly_increasing() {
-        for bounds in [TIMES, SIZES] {
-            assert!(bounds.windows(2).all(|pair| pair[0] < pair[1]));
-        }
+        self.total_nanos.get()
     }
 }

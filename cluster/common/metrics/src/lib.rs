@@ -1,16 +1,17 @@
-//! Metric primitives and the Prometheus text format, for the replica, the node and the services. The crate defines no
-//! application metrics of its own.
+//! A thin layer over `prometheus-client`, for the replica, the node and the services. The crate defines no application metrics
+//! of its own.
 //!
-//! A metric on the hot path is an atomic held by its owner. Nothing is looked up by name there: names and labels are
+//! A metric on the hot path is held by its owner. Nothing is looked up by name there: names and labels are
 //! attached when the metrics are scraped.
 
 mod histogram;
 mod process;
 mod text;
 
-pub use histogram::{Histogram, SIZES, TIMES};
+pub use histogram::{Histogram, SIZES};
 pub use process::{process, resident_bytes};
-pub use text::{CONTENT_TYPE, Family, Text};
+pub use prometheus_client::encoding::prometheus_text::CONTENT_TYPE;
+pub use text::{Family, Sample, Text};
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
