@@ -3,7 +3,7 @@
 //! An offset, or the binary encoding, lets a request state a time outside the years 1 to 9999. Parsing keeps it exact, because it is
 //! part of the request's fingerprint. Responses have the nearest time within those years.
 
-use std::fmt;
+use std::fmt::{self, Write};
 use std::str::FromStr;
 
 use chrono::{DateTime, Datelike, NaiveDateTime};
@@ -11,6 +11,10 @@ use holdfast_model::UtcMillis;
 use serde::{Deserialize, Deserializer, Serialize};
 
 const MS_PER_DAY: i64 = 86_400_000;
+
+/// The Gregorian calendar repeats every 400 years, which are 146,097 days.
+const CYCLE_YEARS: i64 = 400;
+const CYCLE_MS: i64 = 146_097 * MS_PER_DAY;
 
 /// `0000-01-01T00:00:00.000Z`, the first time that a request can state in UTC.
 const YEAR_ZERO: UtcMillis = UtcMillis(UtcMillis::EARLIEST.0 - 366 * MS_PER_DAY);
@@ -121,24 +125,16 @@ fn exceeded_bound(text: &str) -> Option<UtcMillis> {
 /// Like [`rfc3339`], but writes any year in full, which may not be RFC 3339. It is for input that is validated or hashed later.
 #[must_use]
 pub fn unclamped(at: UtcMillis) -> String {
-    let (days, in_day) = (at.0.div_euclid(MS_PER_DAY), at.0.rem_euclid(MS_PER_DAY));
-    let (year, month, day) = civil(days);
-    let (hour, minute) = (in_day / 3_600_000, in_day / 60_000 % 60);
-    let (second, milli) = (in_day / 1000 % 60, in_day % 1000);
-    if !(0..=9999).contains(&year) {
-        return format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{milli:03}Z");
+    // chrono ends at the year 262,142 and puts a sign before years above 9999, so it formats the same date in 1970 to 2369.
+    let (cycles, in_cycle_ms) = (at.0.div_euclid(CYCLE_MS), at.0.rem_euclid(CYCLE_MS));
+    let second =
+        DateTime::from_timestamp(in_cycle_ms / 1000, 0).expect("the time is before 2370").naive_utc();
+    let mut text = String::with_capacity("1970-01-01T00:00:00.000Z".len());
+    write!(text, "{second:?}.{:03}Z", in_cycle_ms % 1000).expect("a string takes any text");
+    if cycles != 0 {
+        text.replace_range(..4, &format!("{:04}", i64::from(second.year()) + cycles * CYCLE_YEARS));
     }
-    // Timestamps are on the hot path of responses, and `format!` costs more than the rest of this function.
-    let mut text = *b"0000-00-00T00:00:00.000Z";
-    let ends = [(4, year), (7, month), (10, day), (13, hour), (16, minute), (19, second), (23, milli)];
-    for (mut place, mut number) in ends {
-        while number > 0 {
-            place -= 1;
-            text[place] += (number % 10) as u8;
-            number /= 10;
-        }
-    }
-    String::from_utf8(text.to_vec()).unwrap_or_default()
+    text
 }
 
 /// Parses an RFC 3339 timestamp with any offset. Digits beyond milliseconds are dropped, and a leap second becomes the first second
@@ -149,25 +145,13 @@ pub fn parse(text: &str) -> Option<UtcMillis> {
     strict.or_else(|| parse_unpadded_utc(text)).map(UtcMillis)
 }
 
-/// Parses UTC timestamps such as `2026-1-5T9:05:00Z`. They are not RFC 3339, but released clients may rely on them.
+/// Parses UTC timestamps such as `2026-1-5T9:05:00Z`. They are not RFC 3339, but an agent's outbox and a dead letter
+/// keep an accepted event's text as it was sent, and parse it again to book it.
 fn parse_unpadded_utc(text: &str) -> Option<i64> {
     let text = text.strip_suffix(['Z', 'z'])?.replacen(['t', ' '], "T", 1);
     let time = NaiveDateTime::parse_from_str(text.strip_suffix('.').unwrap_or(&text), "%Y-%m-%dT%H:%M:%S%.f")
         .ok()?;
     (0..=9999).contains(&time.year()).then(|| time.and_utc().timestamp_millis())
-}
-
-/// Converts days since 1970-01-01 to the year, month and day in the proleptic Gregorian calendar. The calculation starts each year
-/// in March, so that the leap day comes last.
-fn civil(days: i64) -> (i64, i64, i64) {
-    let shifted = days + 719_468;
-    let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));
-    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let march_month = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * march_month + 2) / 5 + 1;
-    let month = if march_month < 10 { march_month + 3 } else { march_month - 9 };
-    (era * 400 + year_of_era + i64::from(month <= 2), month, day)
 }
 
 #[cfg(test)]
@@ -198,6 +182,25 @@ mod tests {
             "x",
         ] {
             assert_eq!(parse(bad), None, "{bad}");
+        }
+    }
+
+    /// Agents hash this text, so it is storage format.
+    #[test]
+    fn unclamped_writes_any_year_in_full() {
+        for (ms, text) in [
+            (i64::MIN, "-292275055-05-16T16:47:04.192Z"),
+            (-93_692_592_000_001, "-1000-12-31T23:59:59.999Z"),
+            (-62_167_219_200_001, "-001-12-31T23:59:59.999Z"),
+            (-62_167_219_200_000, "0000-01-01T00:00:00.000Z"),
+            (CYCLE_MS - 1, "2369-12-31T23:59:59.999Z"),
+            (CYCLE_MS, "2370-01-01T00:00:00.000Z"),
+            (253_402_300_799_999, "9999-12-31T23:59:59.999Z"),
+            (253_402_300_800_000, "10000-01-01T00:00:00.000Z"),
+            (253_407_398_400_007, "10000-02-29T00:00:00.007Z"),
+            (i64::MAX, "292278994-08-17T07:12:55.807Z"),
+        ] {
+            assert_eq!(unclamped(UtcMillis(ms)), text);
         }
     }
 
