@@ -23,15 +23,13 @@ use std::time::Duration;
 
 use axum::extract::{Query, Request};
 use axum::http::HeaderMap;
-use axum::http::StatusCode;
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
-use axum::response::Response;
-use holdfast_api::access::{self, Need, Scope};
+use holdfast_api::access::{self, Access, Need, Scope};
 use holdfast_api::ticket::{FeedTicket, NewFeedTicket, find as find_ticket};
-use holdfast_api::{ErrorCode, Problem, header};
+use holdfast_api::{CALLS_PATH, ErrorCode, Problem};
 use holdfast_http::{RateLimitStatus, RateLimiter};
-use holdfast_model::{Actor, Inventory, SecretHash};
+use holdfast_model::{Inventory, Role, SecretHash};
 use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
@@ -62,6 +60,9 @@ pub struct Auth {
     admin: Option<AdminKeys>,
     tokens: Option<Tokens>,
     rate_limiter: Option<RateLimiter>,
+    /// Takes the place of `rate_limiter` for writes that go to the leader, so that they leave the caller's quota here alone. The
+    /// leader would refuse any more than this lets through.
+    forwarding_limiter: Option<RateLimiter>,
     unknown: RateLimiter,
     looks: SecretReadLog,
     refusals: RefusalLog,
@@ -80,12 +81,6 @@ pub struct AuthSettings {
     pub rate_limit: Option<u32>,
 }
 
-/// Records that a request was counted against its caller's rate limit, and how much of that limit remains.
-pub struct RateLimitCharge {
-    caller: Actor,
-    left: RateLimitStatus,
-}
-
 impl Auth {
     /// Loads the JWT keys and starts to watch the admin key file. Authentication is on if an admin key or JWT settings are given.
     ///
@@ -98,13 +93,12 @@ impl Auth {
             tokio::spawn(keys.watch_for_changes());
         }
         let is_on = AtomicBool::new(admin.is_some() || tokens.is_some());
-        let (rate_limiter, unknown) =
-            (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS_PER_SECOND));
         Ok(Self {
             admin,
             tokens,
-            rate_limiter,
-            unknown,
+            rate_limiter: rate_limit.map(RateLimiter::new),
+            forwarding_limiter: rate_limit.map(RateLimiter::new),
+            unknown: RateLimiter::new(UNKNOWN_KEYS_PER_SECOND),
             looks: SecretReadLog::default(),
             refusals: RefusalLog::default(),
             key_uses: KeyUses::new(),
@@ -153,7 +147,7 @@ impl Auth {
         &self,
         replica: &Replica,
         request: &mut Request,
-    ) -> (Result<(), Problem>, Option<RateLimitCharge>) {
+    ) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(access::NODE, request.method().as_str(), request.uri().path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
@@ -170,11 +164,10 @@ impl Auth {
                 return (Err(refused), None);
             }
         };
-        let counted = self.rate_limiter.as_ref().map(|rate_limiter| {
-            let left = rate_limiter.count(caller.name.as_str());
-            RateLimitCharge { caller: caller.name.clone(), left }
-        });
-        if let Some(over) = counted.as_ref().map(|counted| counted.left).filter(|left| left.is_over) {
+        let is_forwarded = self.rate_limiter.is_some() && is_write(access) && !replica.leads();
+        let rate_limiter = if is_forwarded { &self.forwarding_limiter } else { &self.rate_limiter };
+        let counted = rate_limiter.as_ref().map(|rate_limiter| rate_limiter.count(caller.name.as_str()));
+        if let Some(over) = counted.filter(|left| left.is_over) {
             return (Err(over.problem(caller.name.as_str())), counted);
         }
         let pairs = match (&caller.stores, access.scope) {
@@ -192,19 +185,6 @@ impl Auth {
             request.extensions_mut().insert(caller);
         }
         (judged, counted)
-    }
-
-    /// Adds this node's rate limit headers to a response. If the response already has them, the request was forwarded and the
-    /// leader counted it, so this node cancels its own charge instead. The charge stays if the leader responded with 429, so that
-    /// this node does not forward an unlimited number of rate-limited requests.
-    pub fn add_rate_limit_headers(&self, counted: &RateLimitCharge, response: &mut Response) {
-        if !response.headers().contains_key(header::RATE_LIMIT) {
-            counted.left.add_headers(response);
-        } else if response.status() != StatusCode::TOO_MANY_REQUESTS
-            && let Some(rate_limiter) = &self.rate_limiter
-        {
-            rate_limiter.uncount(counted.caller.as_str());
-        }
     }
 
     /// Authenticates the caller.
@@ -374,6 +354,11 @@ fn unknown_credentials() -> Problem {
     unauthenticated("the credentials are unknown or no longer valid")
 }
 
+/// Whether a route is a write for the leader. The requests in `POST /calls` are authorized and counted one by one.
+fn is_write(access: Access) -> bool {
+    access.method != "GET" && access.need != Need::Role(Role::Read) && access.path != CALLS_PATH
+}
+
 fn neither_key_nor_jwt() -> Problem {
     let unknown = unknown_credentials().detail;
     unauthenticated(&format!(
@@ -383,38 +368,4 @@ fn neither_key_nor_jwt() -> Problem {
 
 fn unauthenticated(detail: &str) -> Problem {
     Problem::new(ErrorCode::Unauthenticated, detail)
-}
-
-#[cfg(test)]
-mod tests {
-    use axum::http::{HeaderName, HeaderValue};
-
-    use super::*;
-
-    const RATE_LIMIT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
-
-    #[tokio::test(start_paused = true)]
-    async fn a_forwarded_request_is_charged_locally_only_if_the_leader_rate_limited_it() {
-        let auth = Auth::open(AuthSettings { rate_limit: Some(1), ..AuthSettings::default() }).unwrap();
-        let (rate_limiter, caller) =
-            (auth.rate_limiter.as_ref().unwrap(), Caller::administrator(hash("key")).name);
-        let respond = |status, left: Option<&'static str>| {
-            let counted =
-                RateLimitCharge { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };
-            let mut response = Response::default();
-            *response.status_mut() = status;
-            response.headers_mut().extend(left.map(|left| (RATE_LIMIT, HeaderValue::from_static(left))));
-            auth.add_rate_limit_headers(&counted, &mut response);
-            let values: Vec<_> = response.headers().get_all(RATE_LIMIT).iter().cloned().collect();
-            (counted.left.is_over, values)
-        };
-        let of_leader = "\"caller\";r=7;t=1";
-        assert_eq!(
-            respond(StatusCode::OK, Some(of_leader)),
-            (false, vec![HeaderValue::from_static(of_leader)])
-        );
-        assert!(!respond(StatusCode::TOO_MANY_REQUESTS, Some(of_leader)).0);
-        let own = HeaderValue::from_static("\"caller\";r=0;t=1");
-        assert_eq!(respond(StatusCode::OK, None), (true, vec![own]));
-    }
 }

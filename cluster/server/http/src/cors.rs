@@ -4,42 +4,45 @@
 //! Callers authenticate with a header or a ticket and never with a cookie, so `Access-Control-Allow-Credentials` is not sent.
 
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::Request;
-use axum::http::header::{
-    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
-    ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ACCESS_CONTROL_REQUEST_HEADERS,
-    ACCESS_CONTROL_REQUEST_METHOD, ORIGIN, VARY,
-};
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
+use axum::http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_EXPOSE_HEADERS, VARY};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
 use axum::response::Response;
-use holdfast_api::{ErrorCode, Problem};
 use tower::util::{BoxCloneService, Either};
-use tower::{Service, ServiceExt};
-
-use crate::response::problem;
+use tower::{Layer, Service};
+use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
+use url::{Position, Url};
 
 /// The entry of the allow-list that allows every origin.
 const ANY_ORIGIN: &str = "*";
 
 /// The methods that the route table uses.
-const ALLOWED_METHODS: &str = "GET, HEAD, POST, PUT, PATCH, DELETE";
+const ALLOWED_METHODS: [Method; 6] =
+    [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
 
 /// The response headers that a page may read, in addition to those that browsers always expose.
-const EXPOSED_HEADERS: &str = "Allow, Content-Disposition, Holdfast-Applied-Seq, Holdfast-Leader, Holdfast-Topology, \
-                               Idempotency-Replayed, Location, RateLimit, RateLimit-Policy, Retry-After, \
-                               WWW-Authenticate";
+const EXPOSED_HEADERS: [&str; 11] = [
+    "allow",
+    "content-disposition",
+    "holdfast-applied-seq",
+    "holdfast-leader",
+    "holdfast-topology",
+    "idempotency-replayed",
+    "location",
+    "ratelimit",
+    "ratelimit-policy",
+    "retry-after",
+    "www-authenticate",
+];
 
-/// The request headers on which the response to a preflight depends.
-const PREFLIGHT_VARY: &str = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";
+/// How long a browser may cache a preflight. An origin that is taken off the list can send writes for this long.
+const MAX_AGE: Duration = Duration::from_secs(600);
 
-/// How long a browser may cache a preflight, in seconds. An origin that is taken off the list can send writes for this long.
-const MAX_AGE_SECONDS: u32 = 600;
-
-/// The origins whose pages may call a server. Cheap to clone.
+/// The origins whose pages may call a server.
 #[derive(Debug, Clone)]
-pub struct Cors(Arc<[String]>);
+pub struct Cors(AllowOrigin);
 
 impl Cors {
     /// Parses the `cors_origins` setting, a comma-separated list. Returns `None`, which turns CORS off, if it names no origin.
@@ -47,48 +50,29 @@ impl Cors {
     /// # Errors
     /// Returns a message if an entry is neither an origin nor `*`.
     pub fn parse(setting: Option<&str>) -> Result<Option<Self>, String> {
+        let mut entries = setting.unwrap_or_default().split(',').map(str::trim);
         let mut origins = Vec::new();
-        for entry in setting.unwrap_or_default().split(',').map(str::trim).filter(|entry| !entry.is_empty()) {
-            let origin = if entry == ANY_ORIGIN { Some(entry.to_owned()) } else { normalize(entry) };
-            origins.push(origin.ok_or_else(|| {
+        for entry in entries.clone().filter(|entry| !["", ANY_ORIGIN].contains(entry)) {
+            origins.push(origin(entry).ok_or_else(|| {
                 format!(
                     "cors_origins must be * or comma-separated origins such as https://shop.example or \
                      http://localhost:3000, without a path or a wildcard, got {entry:?}"
                 )
             })?);
         }
-        Ok((!origins.is_empty()).then(|| Self(origins.into())))
-    }
-
-    /// Whether pages from `origin` may call this server.
-    fn allows(&self, origin: &HeaderValue) -> bool {
-        self.0.iter().any(|allowed| allowed == ANY_ORIGIN || allowed.as_bytes() == origin.as_bytes())
+        if entries.any(|entry| entry == ANY_ORIGIN) {
+            return Ok(Some(Self(AllowOrigin::mirror_request())));
+        }
+        Ok((!origins.is_empty()).then(|| Self(AllowOrigin::list(origins))))
     }
 }
 
 /// Writes an origin as browsers send it: in lower case, without a trailing slash or the scheme's default port.
-fn normalize(entry: &str) -> Option<String> {
-    let entry = entry.to_ascii_lowercase();
-    let (scheme, authority) = entry.split_once("://")?;
-    let authority = authority.strip_suffix('/').unwrap_or(authority);
-    let (host, port) = match authority.rsplit_once(':').filter(|_| !authority.ends_with(']')) {
-        Some((host, port)) => (host, Some(port.parse::<u16>().ok()?)),
-        None => (authority, None),
-    };
-    let consists_of = |text: &str, punctuation: &str| {
-        !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || punctuation.contains(c))
-    };
-    let is_host = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
-        Some(ipv6) => consists_of(ipv6, ":"),
-        None => consists_of(host, "-._"),
-    };
-    if !is_host || !consists_of(scheme, "+-.") {
-        return None;
-    }
-    Some(match (scheme, port) {
-        (_, None) | ("http", Some(80)) | ("https", Some(443)) => format!("{scheme}://{host}"),
-        (_, Some(port)) => format!("{scheme}://{host}:{port}"),
-    })
+fn origin(entry: &str) -> Option<HeaderValue> {
+    let url = Url::parse(&entry.to_ascii_lowercase()).ok()?;
+    let (origin, rest) = (&url[..Position::AfterPort], &url[Position::AfterPort..]);
+    let is_origin = url.has_host() && !origin.contains(['*', '@']) && matches!(rest, "" | "/");
+    HeaderValue::from_str(origin).ok().filter(|_| is_origin)
 }
 
 /// Adds CORS to a service. With `None`, requests go straight to `service`.
@@ -99,55 +83,15 @@ pub fn with_cors<S>(
 where
     S: Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + 'static,
 {
-    let Some(cors) = cors else { return Either::Left(service) };
-    let wrapped = tower::service_fn(move |request: Request| respond(cors.clone(), service.clone(), request));
-    Either::Right(BoxCloneService::new(wrapped))
-}
-
-async fn respond<S>(cors: Cors, service: S, request: Request) -> Result<Response, Infallible>
-where
-    S: Service<Request, Response = Response, Error = Infallible>,
-{
-    let origin = request.headers().get(ORIGIN).cloned();
-    let is_preflight = request.method() == Method::OPTIONS
-        && origin.is_some()
-        && request.headers().contains_key(ACCESS_CONTROL_REQUEST_METHOD);
-    let allowed = origin.filter(|origin| cors.allows(origin));
-    if is_preflight {
-        return Ok(preflight(allowed, request.headers()));
-    }
-    let Ok(mut response) = service.oneshot(request).await;
-    let headers = response.headers_mut();
-    // A cache must not give a page the response to a request without its origin. A forwarded response already says so.
-    if !headers.get_all(VARY).iter().any(|value| value == "Origin") {
-        headers.append(VARY, HeaderValue::from_static("Origin"));
-    }
-    if let Some(origin) = allowed {
-        headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-        headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(EXPOSED_HEADERS));
-    }
-    Ok(response)
-}
-
-/// Responds to a preflight. An allowed origin may send any header, because tracing libraries add their own.
-fn preflight(allowed: Option<HeaderValue>, request: &HeaderMap) -> Response {
-    let mut response = match allowed {
-        None => problem(&Problem::new(ErrorCode::Forbidden, "this origin is not listed in --cors-origins")),
-        Some(origin) => {
-            let mut response = Response::default();
-            *response.status_mut() = StatusCode::NO_CONTENT;
-            let headers = response.headers_mut();
-            headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-            headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static(ALLOWED_METHODS));
-            headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from(MAX_AGE_SECONDS));
-            for names in request.get_all(ACCESS_CONTROL_REQUEST_HEADERS) {
-                headers.append(ACCESS_CONTROL_ALLOW_HEADERS, names.clone());
-            }
-            response
-        }
-    };
-    response.headers_mut().insert(VARY, HeaderValue::from_static(PREFLIGHT_VARY));
-    response
+    let Some(Cors(origins)) = cors else { return Either::Left(service) };
+    let layer = CorsLayer::new()
+        .allow_origin(origins)
+        .allow_methods(ALLOWED_METHODS)
+        // Tracing libraries add headers of their own.
+        .allow_headers(AllowHeaders::mirror_request())
+        .expose_headers(EXPOSED_HEADERS.map(HeaderName::from_static))
+        .max_age(MAX_AGE);
+    Either::Right(BoxCloneService::new(layer.layer(service)))
 }
 
 /// Copies the CORS headers of a response to the error response that replaces it.
@@ -161,24 +105,31 @@ pub(crate) fn copy_headers(from: &HeaderMap, to: &mut HeaderMap) {
 
 #[cfg(test)]
 mod tests {
+    use axum::body::Body;
+    use axum::http::header::ORIGIN;
+    use tower::{ServiceExt, service_fn};
+
     use super::*;
 
-    fn allows(setting: &str, origin: &'static str) -> bool {
-        Cors::parse(Some(setting)).unwrap().unwrap().allows(&HeaderValue::from_static(origin))
+    async fn allows(setting: &str, origin: &str) -> bool {
+        let service = service_fn(|_: Request| async { Ok(Response::new(Body::empty())) });
+        let request = Request::builder().header(ORIGIN, origin).body(Body::empty()).unwrap();
+        let Ok(response) = with_cors(service, Cors::parse(Some(setting)).unwrap()).oneshot(request).await;
+        response.headers().get(ACCESS_CONTROL_ALLOW_ORIGIN).is_some_and(|allowed| allowed == origin)
     }
 
-    #[test]
-    fn origins_match_exactly_after_normalization() {
+    #[tokio::test]
+    async fn origins_match_exactly_after_normalization() {
         let setting = "HTTPS://Shop.Example:443/, http://localhost:3000,http://[::1],capacitor://localhost";
         for origin in
             ["https://shop.example", "http://localhost:3000", "http://[::1]", "capacitor://localhost"]
         {
-            assert!(allows(setting, origin), "{origin}");
+            assert!(allows(setting, origin).await, "{origin}");
         }
         for origin in ["http://shop.example", "https://shop.example.other", "http://localhost", "null"] {
-            assert!(!allows(setting, origin), "{origin}");
+            assert!(!allows(setting, origin).await, "{origin}");
         }
-        assert!(allows("*", "https://any.example"));
+        assert!(allows("https://shop.example,*", "https://any.example").await);
         assert!(Cors::parse(None).unwrap().is_none() && Cors::parse(Some("")).unwrap().is_none());
     }
 
@@ -189,6 +140,8 @@ mod tests {
             "https://shop.example/app",
             "https://*.example",
             "http://a:b",
+            "localhost:3000",
+            "https://user@shop.example",
             "https://",
             "null",
         ] {

@@ -49,8 +49,9 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
         app.problems().count(*code);
     }
     let mut response = add_cluster_headers(&app, response);
-    if let Some(counted) = counted {
-        app.auth().add_rate_limit_headers(&counted, &mut response);
+    // The response to a forwarded request reports the caller's quota at the leader.
+    if let Some(counted) = counted.filter(|_| !response.headers().contains_key(header::RATE_LIMIT)) {
+        counted.add_headers(&mut response);
     }
     span.answered(response.status().as_u16());
     Ok(response)

@@ -67,10 +67,6 @@ pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 /// The delay after a failed `accept`, which gives open connections time to end.
 pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// The most callers for which the rate limiter keeps a token bucket. A bucket is needed for only one second after its last use, and
-/// a process cannot serve this many callers in a second.
-pub const MAX_CALLERS: usize = 100_000;
-
 /// The interval of the heartbeat that detects a pause of the process.
 pub const PAUSE_HEARTBEAT: Duration = Duration::from_millis(50);
 

@@ -1,44 +1,44 @@
-//! A token bucket per caller, used after authentication by the node and the sync service. The burst size equals the rate
+//! A rate limit per caller, used after authentication by the node and the sync service. The burst size equals the rate
 //! per second.
 //!
 //! Each process counts on its own, so a caller gets the full rate from every process that it talks to.
 
-use std::collections::HashMap;
-use std::time::Duration;
+use std::num::NonZeroU32;
+use std::time::Instant;
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
+use governor::Quota;
+use governor::clock::Clock;
+use governor::middleware::StateInformationMiddleware;
+use governor::state::keyed::HashMapStateStore;
+use governor::state::{InMemoryState, NotKeyed};
 use holdfast_api::{ErrorCode, Problem, header};
-use parking_lot::Mutex;
-use tokio::time::Instant;
-
-use crate::limits::MAX_CALLERS;
+use smol_str::SmolStr;
 
 const POLICY: HeaderName = HeaderName::from_static(header::RATE_LIMIT_POLICY);
 const LEFT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
 
-/// The time in which an empty token bucket refills completely. A caller idle for this long has a full bucket, like a new caller, so
-/// its entry can be evicted.
-const WINDOW: Duration = Duration::from_secs(1);
-
-/// Limits the request rate of each caller.
+/// Limits the request rate of each caller. It keeps only the callers of the last three seconds, so the process's throughput
+/// bounds its memory.
 pub struct RateLimiter {
     per_second: u32,
-    callers: Mutex<Callers>,
+    callers: Limiter<SmolStr, HashMapStateStore<SmolStr>>,
+    /// Paces the eviction of callers whose quota is full again.
+    evictions: Limiter<NotKeyed, InMemoryState>,
 }
 
-struct Callers {
-    known: HashMap<Box<str>, Bucket>,
-    /// The token bucket shared by all callers that get no entry in `known` because that table is full.
-    others: Bucket,
-    forgot_at: Instant,
-}
+type Limiter<K, S> = governor::RateLimiter<K, S, TokioClock, StateInformationMiddleware>;
 
-/// A caller's remaining tokens, and when they were last refilled.
-#[derive(Clone, Copy)]
-struct Bucket {
-    left: f64,
-    at: Instant,
+/// The runtime's clock, which tests can pause.
+struct TokioClock;
+
+impl Clock for TokioClock {
+    type Instant = Instant;
+
+    fn now(&self) -> Instant {
+        tokio::time::Instant::now().into_std()
+    }
 }
 
 /// A caller's remaining quota after a request.
@@ -54,56 +54,27 @@ pub struct RateLimitStatus {
 
 impl RateLimiter {
     /// Creates a limiter that allows each caller `per_second` requests per second.
+    ///
+    /// # Panics
+    /// If `per_second` is 0.
     #[must_use]
     pub fn new(per_second: u32) -> Self {
-        let now = Instant::now();
-        let others = Bucket { left: f64::from(per_second), at: now };
-        Self { per_second, callers: Mutex::new(Callers { known: HashMap::new(), others, forgot_at: now }) }
+        let quota = Quota::per_second(NonZeroU32::new(per_second).expect("a rate limit is at least 1"));
+        Self {
+            per_second,
+            callers: Limiter::new(quota, HashMapStateStore::default(), TokioClock),
+            evictions: Limiter::new(Quota::per_second(NonZeroU32::MIN), InMemoryState::default(), TokioClock),
+        }
     }
 
     /// Counts a request against the caller's limit.
     pub fn count(&self, caller: &str) -> RateLimitStatus {
-        let (now, most) = (Instant::now(), f64::from(self.per_second));
-        let mut callers = self.callers.lock();
-        let bucket = callers.bucket(caller, Bucket { left: most, at: now });
-        let since = now.duration_since(bucket.at).as_secs_f64();
-        bucket.left = (bucket.left + since * most).min(most);
-        bucket.at = now;
-        let is_over = bucket.left < 1.0;
-        if !is_over {
-            bucket.left -= 1.0;
+        if self.evictions.check().is_ok() {
+            self.callers.retain_recent();
+            self.callers.shrink_to_fit();
         }
-        RateLimitStatus { per_second: self.per_second, left: bucket.left as u32, is_over }
-    }
-
-    /// Returns one token to the caller's bucket, for a request that another process has already counted.
-    pub fn uncount(&self, caller: &str) {
-        if let Some(bucket) = self.callers.lock().known.get_mut(caller) {
-            bucket.left = (bucket.left + 1.0).min(f64::from(self.per_second));
-        }
-    }
-}
-
-impl Callers {
-    /// Returns the caller's token bucket. A new caller gets the bucket `full`, or the shared overflow bucket if the table of
-    /// callers is at its size limit.
-    fn bucket(&mut self, caller: &str, full: Bucket) -> &mut Bucket {
-        if !self.known.contains_key(caller) {
-            self.evict_idle(full.at);
-            if self.known.len() < MAX_CALLERS {
-                self.known.insert(caller.into(), full);
-            }
-        }
-        self.known.get_mut(caller).unwrap_or(&mut self.others)
-    }
-
-    /// Evicts idle callers if the table of callers is full. It scans at most once per `WINDOW`, the time it takes a caller to
-    /// become idle.
-    fn evict_idle(&mut self, now: Instant) {
-        if self.known.len() >= MAX_CALLERS && now.duration_since(self.forgot_at) >= WINDOW {
-            self.known.retain(|_, bucket| now.duration_since(bucket.at) < WINDOW);
-            self.forgot_at = now;
-        }
+        let left = self.callers.check_key(&caller.into()).ok().map(|state| state.remaining_burst_capacity());
+        RateLimitStatus { per_second: self.per_second, left: left.unwrap_or(0), is_over: left.is_none() }
     }
 }
 
@@ -127,6 +98,8 @@ impl RateLimitStatus {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[tokio::test(start_paused = true)]
@@ -137,22 +110,20 @@ mod tests {
         assert!(!over("other"), "each caller has its own limit");
         tokio::time::advance(Duration::from_millis(400)).await;
         assert_eq!([over("one"), over("one")], [false, true]);
-        rate_limiter.uncount("one");
-        assert_eq!([over("one"), over("one")], [false, true], "uncounting a request refunds it");
         tokio::time::advance(Duration::from_secs(60)).await;
         assert_eq!(rate_limiter.count("one").left, 2, "the burst is capped at one second's requests");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn callers_beyond_the_tracking_limit_share_one_rate_limit() {
+    async fn idle_callers_are_evicted_and_busy_ones_keep_their_count() {
         let rate_limiter = RateLimiter::new(1);
-        let send_request = |callers: std::ops::Range<usize>| {
-            callers.filter(|caller| !rate_limiter.count(&caller.to_string()).is_over).count()
-        };
-        assert_eq!(send_request(0..MAX_CALLERS + 10), MAX_CALLERS + 1);
-        assert_eq!(rate_limiter.callers.lock().known.len(), MAX_CALLERS);
-        tokio::time::advance(WINDOW).await;
-        assert_eq!(send_request(MAX_CALLERS..MAX_CALLERS + 10), 10, "idle callers are evicted");
-        assert_eq!(rate_limiter.callers.lock().known.len(), 10);
+        assert!((0..1000).all(|caller| !rate_limiter.count(&caller.to_string()).is_over));
+        tokio::time::advance(Duration::from_millis(1500)).await;
+        assert!(!rate_limiter.count("early").is_over);
+        tokio::time::advance(Duration::from_millis(900)).await;
+        assert!(!rate_limiter.count("busy").is_over);
+        tokio::time::advance(Duration::from_millis(200)).await;
+        assert!(rate_limiter.count("busy").is_over);
+        assert_eq!(rate_limiter.callers.len(), 2);
     }
 }

@@ -545,6 +545,23 @@ async fn a_token_authenticates_its_subject_until_the_issuer_rotates_its_keys() {
 }
 
 #[tokio::test]
+async fn a_forwarded_write_counts_only_at_the_leader() {
+    let mut cluster = Cluster::start_with_auth(3, &["--rate-limit", "20"]).await;
+    let admin = cluster.leader_http().await;
+    let boss = key(&admin, "boss", &["admin"], None).await;
+    let follower = cluster.follower_http().await.with_key(Some(&boss));
+    let write = || follower.send(Method::DELETE, "/keys/nobody", &[], None);
+    let first = write().await.expect_problem(404, "unknown_api_key");
+    assert_eq!(first.header("ratelimit"), "\"caller\";r=19;t=1");
+    eventually("the writes are rate limited", || async {
+        let responses = futures_util::future::join_all((0..60).map(|_| write())).await;
+        responses.into_iter().find(|response| response.status == 429)
+    })
+    .await;
+    assert_eq!(follower.get("/whoami").await.expect(200).header("ratelimit"), "\"caller\";r=19;t=1");
+}
+
+#[tokio::test]
 async fn the_rate_limit_applies_to_each_caller_separately() {
     let mut cluster = Cluster::start_with_auth(1, &["--rate-limit", "20"]).await;
     // The rate limit also applies to the administrator, whose quota may be used up by the polling during startup.

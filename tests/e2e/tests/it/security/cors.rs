@@ -6,6 +6,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 const SHOP: &str = "https://shop.example";
+const VARY: &str = "origin, access-control-request-method, access-control-request-headers";
 
 async fn issue(http: &Http, request: Value) -> String {
     http.post("/feed/tickets", request).await.expect(200).body["ticket"].as_str().unwrap().to_owned()
@@ -49,25 +50,21 @@ async fn every_server_sends_cors_headers_only_to_listed_origins() {
             let response = client.send(Method::GET, path, &[("origin", SHOP)], None).await.expect(status);
             assert_eq!(
                 (response.header("access-control-allow-origin"), response.header("vary")),
-                (SHOP, "Origin")
+                (SHOP, VARY)
             );
-            for name in ["Holdfast-Topology", "Retry-After"] {
+            for name in ["holdfast-topology", "retry-after"] {
                 assert!(response.header("access-control-expose-headers").contains(name), "{response:?}");
             }
         }
         let foreign = admin.send(Method::GET, path, &[("origin", "https://other.example")], None).await;
         for response in [foreign, admin.get(path).await] {
-            assert_eq!(
-                (response.header("access-control-allow-origin"), response.header("vary")),
-                ("", "Origin")
-            );
+            assert_eq!((response.header("access-control-allow-origin"), response.header("vary")), ("", VARY));
         }
-        let allowed = preflight(&anonymous, path, SHOP).await.expect(204);
+        let allowed = preflight(&anonymous, path, SHOP).await.expect(200);
         assert_eq!(allowed.header("access-control-allow-origin"), SHOP);
         assert_eq!(allowed.header("access-control-allow-headers"), "authorization,idempotency-key");
         assert!(allowed.header("access-control-allow-methods").contains("PUT"), "{allowed:?}");
-        let refused =
-            preflight(&anonymous, path, "https://other.example").await.expect_problem(403, "forbidden");
+        let refused = preflight(&anonymous, path, "https://other.example").await.expect(200);
         assert_eq!(refused.header("access-control-allow-origin"), "");
     }
     let bearer = format!("Bearer {ADMIN_KEY}");
