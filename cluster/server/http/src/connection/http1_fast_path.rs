@@ -3,7 +3,7 @@
 //!
 //! httparse does the parsing. Anything ambiguous is not plain and is left to hyper.
 //!
-//! It exists because single reservations are 11 to 17 % faster with it, at 64 to 1,024 connections. To rule it out as the
+//! It saves 8 % of a leader's CPU time per reservation, as measured in `docs/internals/dependencies.md`. To rule it out as the
 //! cause of a problem, start the node with `--http1-fast-path false` ([`crate::Limits::http1_fast_path`]).
 
 use std::io::Write;

@@ -1,4 +1,5 @@
-//! A least-recently-used cache with a budget in bytes.
+//! A least-recently-used cache with a budget in bytes. It is ordered, unlike the libraries' caches, so that a reader finds a
+//! record's frame without reading the segment. `docs/internals/dependencies.md` has the figures.
 
 use std::collections::BTreeMap;
 
