@@ -1,7 +1,7 @@
 //! Reads the small files that settings name: configuration, keys, certificates and JWK sets.
 //!
 //! A setting can name the wrong file, such as a backup, a device or a pipe that nobody closes, so every read is bounded in size and
-//! in time. The contents are returned as UTF-8 without a byte order mark, even if a Windows tool saved them as UTF-16.
+//! in time. The contents are returned as UTF-8 without a byte order mark, even if a Windows tool saved them as UTF-16 with one.
 
 mod secret;
 
@@ -11,6 +11,7 @@ use std::path::Path;
 use std::sync::mpsc;
 use std::time::Duration;
 
+use encoding_rs::{Encoding, UTF_8};
 pub use secret::SecretFile;
 
 /// The size limit of a configuration, key or JWK set file, in MiB. Real ones have a few KiB.
@@ -24,8 +25,8 @@ const STREAM_TIMEOUT: Duration = Duration::from_secs(10);
 /// Reads a configuration, key or JWK set file.
 ///
 /// # Errors
-/// Fails if the file cannot be read, exceeds 1 MiB, does not end, or is neither UTF-8 nor UTF-16. The error never quotes the
-/// contents, and does not name the file.
+/// Fails if the file cannot be read, exceeds 1 MiB, does not end, or is neither UTF-8 nor marked as UTF-16. The error never quotes
+/// the contents, and does not name the file.
 pub fn read_text(path: &Path) -> io::Result<String> {
     String::from_utf8(transcode(read(path, MAX_TEXT_MIB, STREAM_TIMEOUT)?)?).map_err(|error| {
         let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
@@ -67,25 +68,20 @@ fn read_at_most(path: &Path, max_mib: u64) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Converts UTF-16 to UTF-8 and removes a byte order mark. Without a mark, UTF-16 is recognised by the zero bytes of its first two
-/// characters, which are ASCII in all of these files.
+/// Removes a byte order mark, and converts the encoding that it names to UTF-8.
 fn transcode(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
-    match bytes.as_slice() {
-        [0xEF, 0xBB, 0xBF, rest @ ..] => Ok(rest.to_vec()),
-        [0xFF, 0xFE, 0, 0, ..] | [0, 0, 0xFE, 0xFF, ..] => Err(invalid("the file is UTF-32")),
-        [0xFF, 0xFE, rest @ ..] => from_utf16(rest, u16::from_le_bytes),
-        [0xFE, 0xFF, rest @ ..] => from_utf16(rest, u16::from_be_bytes),
-        [1..=0x7F, 0, 1..=0x7F, 0, ..] => from_utf16(&bytes, u16::from_le_bytes),
-        [0, 1..=0x7F, 0, 1..=0x7F, ..] => from_utf16(&bytes, u16::from_be_bytes),
-        _ => Ok(bytes),
+    // The mark of UTF-32LE starts with that of UTF-16LE.
+    if matches!(bytes[..], [0xFF, 0xFE, 0, 0, ..] | [0, 0, 0xFE, 0xFF, ..]) {
+        return Err(invalid("the file is UTF-32"));
     }
-}
-
-fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> io::Result<Vec<u8>> {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-    let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
-    text.map(String::into_bytes).ok_or_else(|| invalid("the file is not valid UTF-16"))
+    match Encoding::for_bom(&bytes) {
+        None => Ok(bytes),
+        Some((encoding, mark)) if encoding == UTF_8 => Ok(bytes[mark..].to_vec()),
+        Some((encoding, mark)) => encoding
+            .decode_without_bom_handling_and_without_replacement(&bytes[mark..])
+            .map(|text| text.into_owned().into_bytes())
+            .ok_or_else(|| invalid("the file is not valid UTF-16")),
+    }
 }
 
 fn invalid(cause: &str) -> io::Error {
@@ -103,14 +99,13 @@ mod tests {
     }
 
     #[test]
-    fn utf8_and_utf16_are_read_with_or_without_a_byte_order_mark() {
+    fn utf8_is_read_with_or_without_a_byte_order_mark_and_utf16_with_one() {
         let text = "# K\u{f6}ln \u{1f6d2}\r\nid = 7\r\n";
-        for marked in [text.to_owned(), format!("\u{feff}{text}")] {
-            let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
-            let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
-            for bytes in [marked.into_bytes(), little, big] {
-                assert_eq!(text_of(&bytes).unwrap(), text);
-            }
+        let marked = format!("\u{feff}{text}");
+        let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        for bytes in [text.into(), marked.into_bytes(), little, big] {
+            assert_eq!(text_of(&bytes).unwrap(), text);
         }
     }
 

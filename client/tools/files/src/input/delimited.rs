@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use super::Detected;
-use super::encoding::Charset;
 use super::header::{self, Candidate};
 use super::options::is_separator;
 use super::record::{CellKind, MAX_RECORD_BYTES, Record, too_long, too_wide};
@@ -20,9 +19,6 @@ const SNIFFED_BYTES: usize = 512;
 /// A CSV file that is being read.
 pub struct DelimitedReader {
     window: Window,
-    charset: Charset,
-    /// Whether the file is an export of Holdfast. If Excel has saved it, its exported UTF-8 stands beside typed Windows-1252.
-    is_export: bool,
     splitter: Splitter,
     /// The number of columns up to the last that has a name.
     named_width: usize,
@@ -40,7 +36,6 @@ impl DelimitedReader {
     /// Reads up to and including the header, and returns it.
     pub fn open(
         mut window: Window,
-        charset: Charset,
         separator: Option<u8>,
         is_header: &dyn Fn(&[String]) -> bool,
         detected: &mut Detected,
@@ -51,7 +46,7 @@ impl DelimitedReader {
             window.consume(line_length(window.bytes()))?;
         }
         let separators = separator.or(declared).map_or_else(|| SEPARATORS.to_vec(), |only| vec![only]);
-        let best = best_header(&window, charset, &separators, is_header);
+        let best = best_header(&window, &separators, is_header);
         let qualifies = best.as_ref().is_some_and(|(_, candidate)| candidate.qualifies);
         if !qualifies && let Some(description) = describe_other_content(window.bytes()) {
             return Err(format!("the file is {description}; use CSV, JSON, xlsx or Parquet"));
@@ -60,7 +55,7 @@ impl DelimitedReader {
             .as_ref()
             .map_or((separators[0], 0), |(separator, candidate)| (*separator, candidate.skipped_rows));
 
-        let mut reader = Self::new(window, charset, separator);
+        let mut reader = Self::new(window, separator);
         let mut record = Record::default();
         for _ in 0..=skipped_rows {
             if !reader.read_row(&mut record)? {
@@ -74,7 +69,6 @@ impl DelimitedReader {
         detected.title = found.as_ref().map(|candidate| candidate.title.clone()).unwrap_or_default();
         // A header that qualifies may have been joined from two rows.
         let names = found.filter(|_| qualifies).map_or_else(|| record.names(), |candidate| candidate.names);
-        reader.is_export = names.iter().any(|name| name == crate::columns::BASELINE);
         reader.named_width = names.len();
         reader.header_width = record.width().max(names.len());
         // A stray separator shifts the last column's value out of the table. If that value is required, an empty surplus field
@@ -93,7 +87,7 @@ impl DelimitedReader {
         if !self.read_row(record)? {
             return Ok(false);
         }
-        detected.encoding = Some(self.charset.name());
+        detected.encoding = Some(self.window.encoding());
         detected.multiline_records += u64::from(self.last_line > record.line());
         let width = record.width();
         let has_unnamed_value = record.filled_width() > self.named_width;
@@ -115,11 +109,9 @@ impl DelimitedReader {
         Ok(true)
     }
 
-    fn new(window: Window, charset: Charset, separator: u8) -> Self {
+    fn new(window: Window, separator: u8) -> Self {
         Self {
             window,
-            charset,
-            is_export: false,
             splitter: Splitter::new(separator),
             named_width: 0,
             header_width: 0,
@@ -162,21 +154,15 @@ impl DelimitedReader {
             Split::TooWide => return Err(too_wide(line)),
         };
         let source = &bytes[..length];
-        if !source.is_ascii() {
-            self.charset.observe(bytes, self.window.is_last());
-        }
-        let is_mixed =
-            self.is_export && self.charset.name() == "UTF-8" && std::str::from_utf8(source).is_err();
-        let charset = if is_mixed { Charset::Windows1252 } else { self.charset };
-        record.start(line, &charset.decode(source));
+        record.start(line, &String::from_utf8_lossy(source));
         if is_open {
             record.reject("a quote is not closed".to_owned());
             return Ok(length);
         }
         for (index, field) in self.splitter.fields().enumerate() {
-            record.set(index, charset.decode(field).trim(), CellKind::Text);
+            record.set(index, String::from_utf8_lossy(field).trim(), CellKind::Text);
         }
-        charset.check(source, record);
+        self.window.check_encoding(source, record);
         Ok(length)
     }
 
@@ -196,7 +182,7 @@ impl DelimitedReader {
 
     /// Returns the number of fields that all of the next rows have, or 0 if unquoted thousands separators could explain it.
     fn sampled_width(&self) -> usize {
-        let mut preview = Self::new(self.window.preview(), self.charset, self.splitter.separator());
+        let mut preview = Self::new(self.window.preview(), self.splitter.separator());
         let mut record = Record::default();
         let (mut rows, mut width, mut has_plain_row) = (0, usize::MAX, false);
         while rows < SAMPLED_ROWS && preview.read_row(&mut record) == Ok(true) {
@@ -213,12 +199,11 @@ impl DelimitedReader {
 /// Tries each separator, and returns the one that gives the earliest qualifying header, or else the widest plausible one.
 fn best_header(
     window: &Window,
-    charset: Charset,
     separators: &[u8],
     is_header: &dyn Fn(&[String]) -> bool,
 ) -> Option<(u8, Candidate)> {
     let candidates = separators.iter().filter_map(|&separator| {
-        let mut preview = DelimitedReader::new(window.preview(), charset, separator);
+        let mut preview = DelimitedReader::new(window.preview(), separator);
         // An error ends only this trial. If the separator is chosen, reading the file reports it.
         let read = |record: &mut Record| Ok(preview.read_row(record).unwrap_or(false));
         let candidate = header::find(read, is_header).ok()??;

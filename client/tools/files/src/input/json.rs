@@ -11,7 +11,6 @@ use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use super::Detected;
-use super::encoding::Charset;
 use super::record::{CellKind, MAX_COLUMNS, MAX_RECORD_BYTES, Record, too_long};
 use super::window::{Window, blank_prefix, line_length};
 
@@ -25,7 +24,6 @@ const MAX_KEY_BYTES: usize = 256;
 /// A JSON file that is being read.
 pub struct JsonReader {
     window: Window,
-    charset: Charset,
     /// Whether the file starts with an array. Otherwise an array is a line that is not an object.
     has_arrays: bool,
     is_in_array: bool,
@@ -50,7 +48,6 @@ impl JsonReader {
     /// Reads the first objects, and returns their keys as the header.
     pub fn open(
         window: Window,
-        charset: Charset,
         is_header: &dyn Fn(&[String]) -> bool,
         detected: &mut Detected,
     ) -> Result<(Self, Vec<String>), String> {
@@ -58,7 +55,6 @@ impl JsonReader {
         detected.format = if has_arrays { "JSON array" } else { "JSON Lines" };
         let mut reader = Self {
             window,
-            charset,
             has_arrays,
             is_in_array: false,
             columns: HashMap::new(),
@@ -94,7 +90,7 @@ impl JsonReader {
             return Ok(true);
         }
         let length = self.read_object(record, header)?;
-        detected.encoding = Some(self.charset.name());
+        detected.encoding = Some(self.window.encoding());
         Ok(length.is_some())
     }
 
@@ -113,10 +109,7 @@ impl JsonReader {
             return Err(too_long(line));
         }
         let source = bytes[..length].trim_ascii_end();
-        if !source.is_ascii() {
-            self.charset.observe(bytes, self.window.is_last());
-        }
-        let text = self.charset.decode(source);
+        let text = String::from_utf8_lossy(source);
         record.start(line, &text);
         let visitor = ObjectVisitor {
             record: &mut *record,
@@ -125,7 +118,7 @@ impl JsonReader {
             max_columns: self.max_columns,
         };
         let parsed = parse_object(&text, visitor);
-        self.charset.check(source, record);
+        self.window.check_encoding(source, record);
         if let Err(error) = parsed {
             record.reject(format!("the line is not a JSON object: {error}"));
         }

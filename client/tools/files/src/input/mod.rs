@@ -31,6 +31,7 @@ use indicatif::ProgressBar;
 use self::container::Content;
 use self::delimited::DelimitedReader;
 pub use self::detected::Detected;
+use self::encoding::Text;
 use self::json::JsonReader;
 pub use self::options::{FormatArgs, is_separator};
 #[cfg(feature = "parquet")]
@@ -40,6 +41,9 @@ use self::window::Window;
 #[cfg(feature = "xlsx")]
 use self::workbook::WorkbookReader;
 use crate::FileError;
+
+const BINARY_DATA: &str = "the file is binary data, or UTF-16 without a byte order mark; use CSV, JSON, xlsx or Parquet, \
+    or name the encoding with --encoding, such as utf-16le";
 
 /// An open input file, positioned after its header.
 pub struct Table {
@@ -137,17 +141,18 @@ impl FormatReader {
                 Ok((Self::Parquet(Box::new(reader)), header))
             }
             Content::Text(bytes) => {
-                let (text, mut charset) = encoding::open(bytes, options.encoding)?;
+                let text = Text::open(bytes, options.encoding).map_err(|error| error.to_string())?;
                 let window = Window::new(text)?;
-                charset.observe(window.bytes(), window.is_last());
-                detected.encoding = Some(charset.name());
+                if window.starts_with_binary_data() {
+                    return Err(BINARY_DATA.to_owned());
+                }
+                detected.encoding = Some(window.encoding());
                 detected.line_ends = window.line_ends();
                 if json::is_json(window.bytes()) {
-                    let (reader, header) = JsonReader::open(window, charset, is_header, detected)?;
+                    let (reader, header) = JsonReader::open(window, is_header, detected)?;
                     return Ok((Self::Json(Box::new(reader)), header));
                 }
-                let (reader, header) =
-                    DelimitedReader::open(window, charset, options.separator, is_header, detected)?;
+                let (reader, header) = DelimitedReader::open(window, options.separator, is_header, detected)?;
                 Ok((Self::Delimited(Box::new(reader)), header))
             }
         }

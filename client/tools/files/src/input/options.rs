@@ -9,7 +9,7 @@ pub struct FormatArgs {
     /// Field separator of a CSV file: one character, or comma, semicolon, tab or pipe [default: detected]
     #[arg(long, value_name = "CHARACTER", value_parser = parse_separator)]
     pub separator: Option<u8>,
-    /// Encoding of a text file without a byte order mark, such as utf-8, utf-16le, windows-1252 or shift_jis [default: detected]
+    /// Encoding of a text file without a byte order mark, such as utf-8, utf-16le, windows-1252 or shift_jis [default: guessed]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
     /// Sheet of an xlsx workbook, by name or by position from 1 [default: the sheet that has the required columns]

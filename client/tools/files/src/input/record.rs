@@ -26,8 +26,8 @@ pub enum CellKind {
     Date,
     /// A formula in a workbook that has no calculated value.
     Uncalculated,
-    /// A value that must not be used as an id or a number: a nested JSON value, a spreadsheet error, a repeated JSON key or text in
-    /// a doubtful encoding. The text describes it for an error message.
+    /// A value that must not be used as an id or a number: a nested JSON value, a spreadsheet error or a repeated JSON key.
+    /// The text describes it for an error message.
     Other,
 }
 

@@ -1,8 +1,11 @@
 //! A sliding window over a text stream. It always holds a whole record, so parsers work on a slice and can look ahead in a pipe.
 
-use std::io::{self, Read};
+use std::io::Read;
 
-use super::record::{MAX_RECORD_BYTES, too_long};
+use encoding_rs::Encoding;
+
+use super::encoding::Text;
+use super::record::{MAX_RECORD_BYTES, Record, too_long};
 
 /// The window holds at least this much unless the file ends: the longest record and its line end.
 const MIN_BYTES: usize = MAX_RECORD_BYTES + 4;
@@ -12,19 +15,20 @@ const CONTROL_Z: u8 = 0x1a;
 
 /// The unread part of a text file.
 pub struct Window {
-    reader: Box<dyn Read>,
+    /// What follows the buffered bytes, unless the file ends with them.
+    rest: Option<Text>,
+    encoding: &'static Encoding,
     buffer: Vec<u8>,
     start: usize,
-    is_last: bool,
     line: u64,
 }
 
 impl Window {
     /// Reads the start of a stream.
-    pub fn new(reader: Box<dyn Read>) -> Result<Self, String> {
+    pub fn new(text: Text) -> Result<Self, String> {
         // The spare capacity keeps `read_to_end` from growing a full buffer.
         let buffer = Vec::with_capacity(2 * MIN_BYTES + 64);
-        let mut window = Self { reader, buffer, start: 0, is_last: false, line: 1 };
+        let mut window = Self { encoding: text.encoding(), rest: Some(text), buffer, start: 0, line: 1 };
         window.fill()?;
         Ok(window)
     }
@@ -32,7 +36,7 @@ impl Window {
     /// Returns a copy that ends where the buffered bytes end, for trial parses.
     pub fn preview(&self) -> Self {
         let buffer = self.bytes().to_vec();
-        Self { reader: Box::new(io::empty()), buffer, start: 0, is_last: true, line: self.line }
+        Self { rest: None, encoding: self.encoding, buffer, start: 0, line: self.line }
     }
 
     /// Returns the buffered bytes, which are empty only at the end of the file.
@@ -40,9 +44,18 @@ impl Window {
         &self.buffer[self.start..]
     }
 
-    /// Returns whether the file ends with the buffered bytes.
-    pub fn is_last(&self) -> bool {
-        self.is_last
+    /// Names the encoding of the file, as far as it has been buffered.
+    pub fn encoding(&self) -> &'static str {
+        self.encoding.name()
+    }
+
+    /// Rejects a record that was parsed from `source` if that has bytes that are invalid in the file's encoding.
+    pub fn check_encoding(&self, source: &[u8], record: &mut Record) {
+        if std::str::from_utf8(source).is_err() {
+            let name = self.encoding();
+            record
+                .reject(format!("the line is not {name}; correct it, or name the encoding with --encoding"));
+        }
     }
 
     /// Returns the number of the line on which the buffered bytes start.
@@ -59,6 +72,12 @@ impl Window {
             [b'\r', ..] => Some("CR"),
             _ => Some("LF"),
         }
+    }
+
+    /// Returns whether the first line has text among zero bytes, as binary data and undecoded UTF-16 have.
+    pub fn starts_with_binary_data(&self) -> bool {
+        let line = &self.bytes()[..line_length(self.bytes())];
+        line.contains(&0) && line.iter().any(u8::is_ascii_alphanumeric)
     }
 
     /// Advances by `length` bytes.
@@ -80,15 +99,17 @@ impl Window {
     }
 
     fn fill(&mut self) -> Result<(), String> {
-        if self.is_last || self.buffer.len() - self.start >= MIN_BYTES {
-            return Ok(());
-        }
+        let is_low = self.buffer.len() - self.start < MIN_BYTES;
+        let Some(rest) = self.rest.as_mut().filter(|_| is_low) else { return Ok(()) };
         self.buffer.drain(..self.start);
         self.start = 0;
         let wanted = 2 * MIN_BYTES - self.buffer.len();
-        let read = self.reader.by_ref().take(wanted as u64).read_to_end(&mut self.buffer);
+        let read = rest.by_ref().take(wanted as u64).read_to_end(&mut self.buffer);
         let read = read.map_err(|error| format!("cannot read from line {} on: {error}", self.line))?;
-        self.is_last = read < wanted;
+        self.encoding = rest.encoding();
+        if read < wanted {
+            self.rest = None;
+        }
         Ok(())
     }
 }

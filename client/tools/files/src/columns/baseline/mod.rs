@@ -6,7 +6,6 @@
 
 mod conversion;
 mod lists;
-mod misreading;
 mod restore;
 mod rows;
 

@@ -3,16 +3,17 @@
 //! A baseline has only hashes. The text behind one is looked up among the cluster's [`Originals`], or else guessed from the cell and
 //! proved by the hash. The cell gets that text if a spreadsheet makes the cell of it; any other difference is a person's edit.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
+use encoding_rs::WINDOWS_1252;
 use holdfast_api::{CatalogItem, StoreEntry};
 
-use super::{Baseline, conversion, digest, lists, misreading, rows};
+use super::{Baseline, conversion, digest, lists, rows};
 use crate::cell_text::{escape, quote_padded, unescape, unquote_padded};
 use crate::columns::header::Field;
 use crate::columns::source::Source;
 use crate::input::{Cell, CellKind};
-use crate::message::{codes, quoted};
+use crate::message::{Message, codes, quoted};
 
 /// The owner of the IDs in [`Originals`], which no hash equals.
 const NO_OWNER: i64 = -1;
@@ -22,9 +23,6 @@ const NO_OWNER: i64 = -1;
 pub struct Originals {
     /// By the hash of the owner's ID and their own. A text that no spreadsheet changes has only its key.
     texts: HashMap<(i64, i64), Vec<String>>,
-    stores: HashSet<String>,
-    /// The characters of all texts, beyond ASCII.
-    letters: HashSet<char>,
 }
 
 impl Originals {
@@ -33,8 +31,12 @@ impl Originals {
         let is_fragile = !text.is_ascii() || text != text.trim() || conversion::is_convertible(text);
         if is_fragile && !texts.iter().any(|known| known == text) {
             texts.push(text.to_owned());
-            self.letters.extend(text.chars().filter(|it| !it.is_ascii()));
         }
+    }
+
+    /// Returns the texts that a cell may have been exported with, or `None` if the cluster has none with its hash.
+    fn of(&self, recorded: Recorded) -> Option<&[String]> {
+        self.texts.get(&(recorded.owner, recorded.hash)).map(Vec::as_slice)
     }
 
     /// Adds the ID of an item or a store.
@@ -46,7 +48,6 @@ impl Originals {
     pub fn add_store(&mut self, entry: &StoreEntry) {
         let id = entry.store_id.as_str();
         self.add_id(id);
-        self.stores.insert(id.to_owned());
         if let Some(name) = &entry.name {
             self.add(digest(id), lists::label_hash(name.as_str()), name.as_str());
         }
@@ -85,14 +86,17 @@ fn recorded(baseline: &Baseline, field: Field) -> Option<Recorded> {
 }
 
 /// Restores the current record, or rejects it if a cell may or may not have been edited.
-pub fn restore_line(source: &mut Source) {
+///
+/// # Errors
+/// Fails if a cell is garbled. So may be the lines that were added to the file, which have no baseline to show it.
+pub fn restore_line(source: &mut Source) -> Result<(), Message> {
     let baseline = source.baselines.current.clone().and_then(Result::ok);
     source.baselines.has_exported_item = false;
     for column in 0..source.header.width() {
         let Some(Cell { text, kind }) = source.record.cell(column) else { continue };
         let field = source.mapping.columns.iter().find(|it| it.1 == column).map(|it| it.0);
         let recorded = baseline.as_ref().zip(field).and_then(|(baseline, field)| recorded(baseline, field));
-        let is_plain = text.is_ascii() && !text.starts_with('\'');
+        let is_plain = !text.starts_with('\'');
         if text.is_empty() || kind == CellKind::Uncalculated || (recorded.is_none() && is_plain) {
             continue;
         }
@@ -109,8 +113,16 @@ pub fn restore_line(source: &mut Source) {
         let restored = match exported {
             Some(text) => text,
             None if source.raw || !source.is_spreadsheet() => continue,
+            None if recorded.is_some_and(|recorded| is_garbled(source, recorded, &text)) => {
+                return Err(codes::unreadable_file(format!(
+                    "line {}: {} {} seems to have been garbled by a program that opened or saved the file in another encoding; export again with --to, as CSV or xlsx, or clear the line's baseline if it is right",
+                    source.record.line(),
+                    source.header.name(column),
+                    quoted(cell.text)
+                )));
+            }
             None => {
-                let Some(text) = edited_text(source, recorded, field, cell) else {
+                let Some(text) = edited_text(source, recorded, cell) else {
                     source.record.reject(format!(
                         "{} {} seems to have been changed by a spreadsheet, and its exported text is unknown; type it again as text, or clear the baseline if it is right",
                         source.header.name(column),
@@ -139,6 +151,7 @@ pub fn restore_line(source: &mut Source) {
         let is_cost = field == Some(Field::Cost) && written.parse::<f64>().is_ok();
         source.record.set(column, &written, if is_cost { CellKind::Number } else { CellKind::Text });
     }
+    Ok(())
 }
 
 /// Removes the protection of a CSV export, which a workbook that was saved from one has too.
@@ -158,48 +171,39 @@ fn exported_text(source: &Source, recorded: Recorded, cell: Cell<'_>) -> Option<
         // Only a raw export leaves the spaces around a text unprotected.
         let original = if source.raw { original.trim() } else { original.as_str() };
         texts.iter().any(|text| {
-            text == original
-                || (!original.is_ascii() && misreading::is_misread(original, text))
-                || conversion::is_converted(original, text, cell.kind != CellKind::Text)
+            text == original || conversion::is_converted(original, text, cell.kind != CellKind::Text)
         })
     };
-    let known = source.baselines.originals.texts.get(&(recorded.owner, recorded.hash));
-    let found = known.and_then(|known| known.iter().find(is_saved_as_cell));
-    found.or_else(|| texts.iter().find(|text| is_proved(text))).cloned().or_else(|| {
-        let guesses = |text: &String| {
-            if text.is_ascii() { conversion::guesses(text) } else { misreading::guesses(text) }
-        };
-        texts.iter().flat_map(guesses).find(is_proved)
-    })
+    let found = source.baselines.originals.of(recorded).and_then(|known| known.iter().find(is_saved_as_cell));
+    let found = found.or_else(|| texts.iter().find(|text| is_proved(text))).cloned();
+    found.or_else(|| texts.iter().flat_map(|text| conversion::guesses(text)).find(is_proved))
 }
 
-/// Returns the text of a cell that was edited or added, without the misread characters that it has kept. Returns `None` if it has
-/// lost some, or if it may be the unedited form of a text that the cluster does not have.
-fn edited_text(
-    source: &Source,
-    recorded: Option<Recorded>,
-    field: Option<Field>,
-    cell: Cell<'_>,
-) -> Option<String> {
-    let (originals, text) = (&source.baselines.originals, unprotected(source, cell.text));
-    if field == Some(Field::Store) && !text.is_ascii() {
-        if originals.stores.contains(&text) {
-            return Some(text);
-        }
-        let mut misread =
-            originals.stores.iter().filter(|it| !it.is_ascii() && misreading::is_misread(it, &text));
-        if let (Some(store), None) = (misread.next(), misread.next()) {
-            return Some(store.clone());
-        }
-    }
-    // These letters are misread as `Ã` and a sign that can also follow a word such as `IRMÃ`.
-    let is_certain = |letter| ('À'..='ÿ').contains(&letter) && !"àîûÔÒÙÅÖ×".contains(letter);
-    let text = misreading::repair(&text, |letter| is_certain(letter) || originals.letters.contains(&letter));
+/// Whether a cell that differs from its exported text is UTF-8 that was opened as Windows-1252, as in `MÃ¡laga`, or has only lost
+/// letters, as in `Ã?vila` and `?ód?`. It would otherwise count as an edit, and create a store or an item.
+fn is_garbled(source: &Source, recorded: Recorded, cell: &str) -> bool {
+    let (bytes, _, is_unmappable) = WINDOWS_1252.encode(cell);
+    let is_utf8 = !cell.is_ascii() && !is_unmappable && std::str::from_utf8(&bytes).is_ok();
+    let outline = |text: &str| text.replace(|it: char| !it.is_ascii_alphanumeric(), "");
+    let has_lost_letters = |original: &String| {
+        // A misread character starts with the first byte of its UTF-8.
+        let first_bytes = original.bytes().filter(|byte| *byte >= 0xc0).map(char::from);
+        let mut traces = first_bytes.chain(['?', char::REPLACEMENT_CHARACTER]);
+        !original.is_ascii()
+            && !cell.starts_with(original.as_str())
+            && outline(cell) == outline(original)
+            && traces.any(|trace| cell.matches(trace).count() > original.matches(trace).count())
+    };
+    is_utf8 || source.baselines.originals.of(recorded).is_some_and(|known| known.iter().any(has_lost_letters))
+}
+
+/// Returns the text of a cell that was edited or added, or `None` if it may be the unedited form of a text that the cluster does not have.
+fn edited_text(source: &Source, recorded: Option<Recorded>, cell: Cell<'_>) -> Option<String> {
+    let text = unprotected(source, cell.text);
     let recorded = recorded.filter(|it| it.hash != 0);
-    let known = recorded.and_then(|it| originals.texts.get(&(it.owner, it.hash)));
-    let original = known.and_then(|known| known.first()).map_or("", String::as_str);
+    let known = recorded.and_then(|it| source.baselines.originals.of(it));
+    let original = known.and_then(<[String]>::first).map_or("", String::as_str);
     let is_doubtful = (recorded.is_some() && known.is_none() && conversion::has_lost_its_text(&text))
-        || conversion::may_be_serial(original, &text)
-        || (field.is_some() && misreading::has_remains(&text, original));
+        || conversion::may_be_serial(original, &text);
     (!is_doubtful).then_some(text)
 }

@@ -192,7 +192,7 @@ impl Source {
             self.order_lines.complete(&mut self.record);
             if let Some(column) = self.baselines.column {
                 self.baselines.start_line(text_of(&self.record, column));
-                restore_line(self);
+                restore_line(self).map_err(|cause| self.failure(cause))?;
             }
             if self.filter.admit(&self.record) {
                 return Ok(true);

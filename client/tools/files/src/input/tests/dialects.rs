@@ -89,20 +89,24 @@ fn check_text_format(write: fn(&mut Rng, &Cells) -> String) {
         let encoding = rng.u8(..4);
         let table = table(&mut rng, if encoding == 0 { WESTERN } else { WORLDWIDE });
         let text = write(&mut rng, &table);
-        let marked = format!("{}{text}", pick(&mut rng, &["", "\u{feff}"]));
+        let marked = format!("\u{feff}{text}");
         let bytes: Vec<u8> = match encoding {
             0 => encoding_rs::WINDOWS_1252.encode(&text).0.into_owned(),
-            1 => marked.into_bytes(),
+            1 => if rng.bool() { marked } else { text }.into_bytes(),
             2 => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             _ => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         };
-        assert_reads_back(seed, &if rng.bool() { gzip(&bytes) } else { bytes }, &table);
+        // Random letters are no language, so their encoding cannot be guessed.
+        let options = FormatArgs {
+            encoding: (encoding == 0).then_some(encoding_rs::WINDOWS_1252),
+            ..FormatArgs::default()
+        };
+        assert_reads_back(seed, &if rng.bool() { gzip(&bytes) } else { bytes }, &options, &table);
     }
 }
 
-fn assert_reads_back(seed: u64, bytes: &[u8], expected: &Cells) {
-    let (table, records) =
-        read_with(bytes, &FormatArgs::default()).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+fn assert_reads_back(seed: u64, bytes: &[u8], options: &FormatArgs, expected: &Cells) {
+    let (table, records) = read_with(bytes, options).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
     let mut found = vec![table.header().to_vec()];
     for record in &records {
         assert_eq!(record.problem(), None, "seed {seed}");
@@ -129,6 +133,6 @@ fn any_table_reads_back_from_a_workbook() {
     for seed in 0..SEEDS / 5 {
         let table = table(&mut Rng::with_seed(seed), WORLDWIDE);
         let rows: String = table.iter().map(|row| text_row(row.as_slice())).collect();
-        assert_reads_back(seed, &workbook(&[("Stock", rows.as_str())]), &table);
+        assert_reads_back(seed, &workbook(&[("Stock", rows.as_str())]), &FormatArgs::default(), &table);
     }
 }

@@ -3,6 +3,7 @@
 #[cfg(feature = "xlsx")]
 mod binary;
 mod dialects;
+mod encodings;
 mod parquet_file;
 mod text;
 

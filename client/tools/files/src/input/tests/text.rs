@@ -1,4 +1,4 @@
-//! CSV, JSON and their encodings.
+//! CSV and JSON.
 
 use super::{assert_refused, gzip, read, read_with, rows};
 use crate::input::{CellKind, FormatArgs};
@@ -42,24 +42,6 @@ fn the_header_is_found_below_titles_and_named_if_it_is_incomplete() {
     );
     assert_eq!(rows("```csv\nsep=:\na:b\n1:2\n```\n"), ["4:1|2"]);
     assert_eq!(read("Stock\na\tc\td\n1\t2\t3\n").0.header(), ["a", "c", "d"]);
-}
-
-#[test]
-fn a_late_byte_decides_the_encoding() {
-    let ascii = format!("a,b\n{}", format!("1,{}\n", "2".repeat(1000)).repeat(3000));
-    let (table, records) = read([ascii.as_bytes(), b"K\xf6ln,Caf\xe9"].concat());
-    assert_eq!(table.detected().encoding, Some("windows-1252"));
-    assert_eq!(records.last().unwrap().text(), "Köln,Café");
-}
-
-#[test]
-fn text_in_an_uncertain_encoding_is_not_decoded_silently() {
-    assert_eq!(rows(b"a,b\nK\xc3\xb6ln,1\nK\xf6ln,2\n"), ["2:Köln|1", "3:!"]);
-    let cyrillic = b"a,b\n\xcc\xee\xf1\xea\xe2\xe0,1\n";
-    assert_eq!(read(cyrillic).1[0].cell(0).unwrap().kind, CellKind::Other);
-    let options = FormatArgs { encoding: Some(encoding_rs::WINDOWS_1251), ..FormatArgs::default() };
-    assert_eq!(read_with(cyrillic, &options).unwrap().1[0].text(), "Москва,1");
-    assert_eq!(rows(b"\xff\xfea\0,\0b\0\n\0\0\xd8,\0x\0\n\0y\0,\0z\0"), ["2:!", "3:y|z"]);
 }
 
 #[test]
