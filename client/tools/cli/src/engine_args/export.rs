@@ -48,6 +48,8 @@ enum Form {
     Jsonl,
     /// Compressed Apache Parquet. Missing values are null
     Parquet,
+    /// An Excel workbook of up to 100,000 lines, in which IDs and names are text cells
+    Xlsx,
 }
 
 impl From<Form> for export::Form {
@@ -56,6 +58,7 @@ impl From<Form> for export::Form {
             Form::Csv => Self::Csv,
             Form::Jsonl => Self::Jsonl,
             Form::Parquet => Self::Parquet,
+            Form::Xlsx => Self::Xlsx,
         }
     }
 }
@@ -72,11 +75,11 @@ pub struct Export {
     /// Output file. Defaults to standard output
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// File format. Without it, the extension of --to decides (.csv, .jsonl, .ndjson or .parquet), and otherwise it is CSV
+    /// File format. Without it, the extension of --to decides (.csv, .xlsx, .jsonl, .ndjson or .parquet), and otherwise it is CSV
     #[arg(long, visible_alias = "format", value_enum)]
     form: Option<Form>,
-    /// Write CSV text cells exactly as stored, for programs. By default, an apostrophe goes before text that a spreadsheet would
-    /// run as a formula
+    /// Write text cells exactly as stored, for programs. By default, a CSV file starts with a byte order mark, and an apostrophe goes
+    /// before text that a spreadsheet would run as a formula
     #[arg(long)]
     raw: bool,
     /// Export only this store

@@ -1,4 +1,4 @@
-//! Writes the lines of an export as CSV, JSON Lines or Parquet.
+//! Writes the lines of an export as CSV, JSON Lines, Parquet or xlsx.
 
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -9,6 +9,7 @@ use serde_json::Value;
 
 #[cfg(feature = "parquet")]
 use super::parquet_file::ParquetFile;
+use super::workbook_file::WorkbookFile;
 use super::{Column, Kind};
 use crate::output::failure::{CliResult, Failure};
 
@@ -21,6 +22,8 @@ pub enum Form {
     Jsonl,
     /// Compressed Apache Parquet. Missing values are null.
     Parquet,
+    /// A workbook of one sheet. Missing values are empty.
+    Xlsx,
 }
 
 impl Form {
@@ -30,6 +33,7 @@ impl Form {
             "csv" => Some(Self::Csv),
             "jsonl" | "ndjson" => Some(Self::Jsonl),
             "parquet" => Some(Self::Parquet),
+            "xlsx" => Some(Self::Xlsx),
             _ => None,
         }
     }
@@ -38,7 +42,7 @@ impl Form {
 /// The destination of an export: a file or standard output.
 pub type Target = Box<dyn Write + Send>;
 
-/// Writes exported values as lines of CSV, JSON Lines or Parquet, and counts the lines.
+/// Writes exported values as lines of a file, and counts the lines.
 pub struct ExportWriter {
     file: FormatWriter,
     columns: &'static [Column],
@@ -51,6 +55,7 @@ enum FormatWriter {
     Jsonl(BufWriter<Target>),
     #[cfg(feature = "parquet")]
     Parquet(Box<ParquetFile>),
+    Xlsx(Box<WorkbookFile>),
 }
 
 /// Wraps an error that occurred while writing the export.
@@ -71,6 +76,7 @@ impl ExportWriter {
             }
             #[cfg(feature = "parquet")]
             Form::Parquet => FormatWriter::Parquet(Box::new(ParquetFile::new(target, columns)?)),
+            Form::Xlsx => FormatWriter::Xlsx(Box::new(WorkbookFile::new(target, columns)?)),
             Form::Csv => {
                 let mut writer = csv::Writer::from_writer(target);
                 writer.write_record(columns.iter().map(|(name, _)| name)).map_err(write_error)?;
@@ -98,6 +104,7 @@ impl ExportWriter {
             }
             #[cfg(feature = "parquet")]
             FormatWriter::Parquet(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),
+            FormatWriter::Xlsx(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),
         }
     }
 
@@ -108,6 +115,7 @@ impl ExportWriter {
             FormatWriter::Jsonl(mut writer) => writer.flush().map_err(write_error)?,
             #[cfg(feature = "parquet")]
             FormatWriter::Parquet(file) => file.finish()?,
+            FormatWriter::Xlsx(file) => file.finish()?,
         }
         Ok(self.count)
     }

@@ -9,6 +9,7 @@ mod parquet_file;
 mod past_rows;
 pub mod period_report;
 pub mod stock_reports;
+mod workbook_file;
 
 use std::collections::{HashMap, HashSet};
 use std::fs::File;
@@ -33,6 +34,7 @@ use crate::Task;
 use crate::cluster::snapshot_retry::{self, MAX_RESTARTS};
 use crate::cluster::{known_items, members, transfers};
 use crate::files::atomic_file::AtomicFile;
+use crate::files::write_byte_order_mark;
 use crate::output::Output;
 use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
 use crate::output::failure::{CliResult, Failure};
@@ -43,9 +45,9 @@ use crate::output::tables::one_row;
 const NEW_FILE_MODE: u32 = 0o666;
 
 /// The extensions of formats that an export cannot write. A file with any other unknown extension, such as `.tmp`, gets CSV.
-const OTHER_FORMATS: [&str; 16] = [
-    "xlsx", "xlsm", "xlsb", "xls", "ods", "numbers", "json", "tsv", "xml", "html", "pdf", "gz", "zst", "zip",
-    "bz2", "xz",
+const OTHER_FORMATS: [&str; 15] = [
+    "xlsm", "xlsb", "xls", "ods", "numbers", "json", "tsv", "xml", "html", "pdf", "gz", "zst", "zip", "bz2",
+    "xz",
 ];
 
 /// The data type of a column.
@@ -250,7 +252,7 @@ pub struct ExportOptions {
     pub to: Option<PathBuf>,
     /// File format. By default, the extension of `to` decides.
     pub form: Option<Form>,
-    /// Write CSV text cells exactly as stored, for programs.
+    /// Write text cells exactly as stored, and CSV without a byte order mark, for programs.
     pub raw: bool,
     /// Export only this store.
     pub store: Option<StoreId>,
@@ -292,7 +294,7 @@ impl ExportOptions {
                 .extension()
                 .is_some_and(|it| OTHER_FORMATS.iter().any(|other| it.eq_ignore_ascii_case(other)))
         {
-            let advice = "an export cannot write this format; end the name in .csv, which spreadsheets open, .jsonl or .parquet, or pass --form";
+            let advice = "an export cannot write this format; end the name in .csv, .xlsx, .jsonl or .parquet, or pass --form";
             return Err(Failure::file(path, &advice));
         }
 
@@ -307,10 +309,14 @@ impl ExportOptions {
         if pipe.is_closed() { Ok(()) } else { done }
     }
 
+    fn form(&self) -> Form {
+        self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv)
+    }
+
     async fn write_file(&self, client: &Client, out: &Output, path: &Path, pipe: &PipeMonitor) -> CliResult {
         let mut restarts = 0;
         let (count, partial) = loop {
-            let (target, partial) = open(path)?;
+            let (target, partial) = open(path, self.form() == Form::Csv && !self.raw)?;
             // A snapshot that breaks off starts again, unless a pipe or a device has already had a part of it.
             let may_restart = partial.is_some() && restarts < MAX_RESTARTS;
             match self.write(client, out, Box::new(pipe.observe(target))).await {
@@ -342,13 +348,13 @@ impl ExportOptions {
             What::Stores => STORE,
             What::Transfers => TRANSFER,
         };
-        let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
+        let form = self.form();
         if let Some(at) = self.at {
             let stock = past_rows::read(client, out, at, store, item.clone()).await?;
             let rows = stock.rows().filter(|row| is_selected(row.item_id));
             return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, rows);
         }
-        let quotes_padding = form == Form::Csv && !self.raw;
+        let quotes_padding = matches!(form, Form::Csv | Form::Xlsx) && !self.raw;
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
@@ -467,7 +473,7 @@ fn catalog_line(entry: &CatalogItem) -> Value {
     line
 }
 
-/// With `is_quoted`, protects the white space around a line's free texts, which reading a CSV cell would trim.
+/// With `is_quoted`, protects the white space around a line's free texts, which reading a cell would trim.
 fn with_padding(mut line: Value, is_quoted: bool) -> Value {
     for name in ["name", "category", "supplier", "stopSale"] {
         if let Some(Value::String(text)) = line.get_mut(name).filter(|_| is_quoted) {
@@ -484,10 +490,11 @@ pub(crate) fn save<T: Serialize>(
     values: impl Iterator<Item = T>,
 ) -> CliResult {
     if path.extension().is_some() && Form::of_path(path).is_none() {
-        return Err(Failure::file(path, &"the name must end in .csv, .jsonl or .parquet"));
+        return Err(Failure::file(path, &"the name must end in .csv, .xlsx, .jsonl or .parquet"));
     }
-    let (target, partial) = open(path)?;
-    write_all(ExportWriter::new(target, Form::of_path(path).unwrap_or(Form::Csv), columns, false)?, values)?;
+    let form = Form::of_path(path).unwrap_or(Form::Csv);
+    let (target, partial) = open(path, form == Form::Csv)?;
+    write_all(ExportWriter::new(target, form, columns, false)?, values)?;
     if let Some(file) = partial {
         file.finish()?;
     }
@@ -503,8 +510,8 @@ fn write_all<T: Serialize>(
 }
 
 /// Opens the output file. A regular file is replaced atomically, so an earlier export survives until this one is complete.
-/// Anything else, such as a pipe, is written directly.
-fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
+/// Anything else, such as a pipe, is written directly. With `is_marked`, a regular file starts with a byte order mark.
+fn open(path: &Path, is_marked: bool) -> Result<(Target, Option<AtomicFile>), Failure> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = match path.metadata() {
         Ok(found) if !found.is_file() => {
@@ -516,6 +523,9 @@ fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
         }
         Err(_) => AtomicFile::create(path, NEW_FILE_MODE)?,
     };
+    if is_marked {
+        write_byte_order_mark(partial.file()).map_err(failed)?;
+    }
     let target = Box::new(partial.file().try_clone().map_err(failed)?) as Target;
     Ok((target, Some(partial)))
 }

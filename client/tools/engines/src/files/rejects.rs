@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use holdfast_files::cell_text;
 
+use super::write_byte_order_mark;
 use crate::output::failure::{CliResult, Failure};
 
 /// A CSV file that lists rejected input lines, with the columns `line,reason,record`.
@@ -17,9 +18,15 @@ pub struct Rejects {
 }
 
 impl Rejects {
-    /// Creates or truncates the file and writes its header. Unless `raw` is set, formulas and control characters are escaped.
+    /// Creates or truncates the file and writes its header. Unless `raw` is set, it has a byte order mark, and formulas and
+    /// control characters are escaped.
     pub fn create(path: &Path, raw: bool) -> Result<Self, Failure> {
-        let csv = csv::Writer::from_path(path).map_err(|error| Failure::file(path, &error))?;
+        let failed = |error: std::io::Error| Failure::file(path, &error);
+        let file = File::create(path).map_err(failed)?;
+        if !raw {
+            write_byte_order_mark(&file).map_err(failed)?;
+        }
+        let csv = csv::Writer::from_writer(file);
         let mut rejects = Self { path: path.to_owned(), csv, raw, count: 0 };
         rejects.write(["line", "reason", "record"])?;
         Ok(rejects)
@@ -63,13 +70,13 @@ mod tests {
 
     #[test]
     fn reasons_and_records_are_quoted() {
-        let expected = "line,reason,record\n7,\"got \"\"x, y\"\"\",\"1,\"\"x, y\"\"\"\n";
+        let expected = "\u{feff}line,reason,record\n7,\"got \"\"x, y\"\"\",\"1,\"\"x, y\"\"\"\n";
         assert_eq!(written(false, "got \"x, y\"", "1,\"x, y\""), expected);
     }
 
     #[test]
-    fn formulas_and_control_characters_are_escaped_unless_raw() {
-        assert_eq!(written(false, "@x", "=1\u{1b}"), "line,reason,record\n7,'@x,'=1\\u{1b}\n");
+    fn the_file_is_marked_and_escaped_unless_raw() {
+        assert_eq!(written(false, "@x", "=1\u{1b}"), "\u{feff}line,reason,record\n7,'@x,'=1\\u{1b}\n");
         assert_eq!(written(true, "@x", "=1\u{1b}"), "line,reason,record\n7,@x,=1\u{1b}\n");
     }
 }

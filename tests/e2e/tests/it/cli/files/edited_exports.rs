@@ -144,21 +144,14 @@ async fn the_changes_of_a_spreadsheet_are_no_edits() {
     let shop = Fixture::start().await;
     let file = "Store,SKU,Name,Qty\nMálaga,3-4,,5\nMálaga,SEPT1,,5\nÁvila,4006381333931,,5\nÁvila,C,Café,5\n";
     shop.import(file, "", 0).await;
-    let (mut rows, mut catalog) = (Sheet::export(&shop, "rows").await, Sheet::export(&shop, "catalog").await);
+    let mut rows = Sheet::export(&shop, "rows").await;
     let by_excel = |sheet: &Sheet| {
-        let changes = [
-            ("á", "Ã¡"),
-            ("é", "Ã©"),
-            ("Á", "Ã?"),
-            (";3-4;", ";04-mar;"),
-            ("SEPT1", "sep-01"),
-            ("4006381333931", "4,00638E+12"),
-        ];
+        let changes = [(";3-4;", ";04-mar;"), ("SEPT1", "sep-01"), ("4006381333931", "4,00638E+12")];
         changes.iter().fold(sheet.save(), |text, (from, to)| text.replace(from, to))
     };
     rows.set(&["Málaga", "3-4"], "onHand", 7);
     rows.set(&["Ávila", "4006381333931"], "onHand", 8);
-    let added = format!("{}Ã?vila;NEW;1;;1\r\n", by_excel(&rows));
+    let added = format!("{}Ávila;NEW;1;;1\r\n", by_excel(&rows));
     assert_fields(&shop.import(&added, SET, 0).await, json!({"created": 1, "changed": 2, "differ": 0}));
     let stock = Vec::from_iter(shop.rows().await.iter().map(|row| json!(row[..3])));
     for row in [json!(["Málaga", "3-4", 7]), json!(["Ávila", "4006381333931", 8]), json!(["Ávila", "NEW", 1])]
@@ -167,17 +160,57 @@ async fn the_changes_of_a_spreadsheet_are_no_edits() {
     }
     let every_cell = shop.import(&by_excel(&rows), " --mode set --ignore-column baseline", 0).await;
     assert_fields(&every_cell, json!({"created": 0, "changed": 0}));
+}
 
-    // Saved as Windows-1252, the line has its exported UTF-8 beside the typed letter.
-    catalog.set(&["C"], "name", "Café con az~car");
-    let bytes =
-        catalog.save().into_bytes().into_iter().skip(3).map(|byte| if byte == b'~' { 0xfa } else { byte });
-    std::fs::write(shop.dir.path().join("mixed.csv"), Vec::from_iter(bytes)).unwrap();
-    shop.run("import mixed.csv", 0).await;
-    assert_eq!(shop.get("/catalog/C").await["name"], "Café con azúcar");
+#[tokio::test]
+async fn a_garbled_export_is_refused_and_an_edited_accent_is_not() {
+    let shop = Fixture::start().await;
+    shop.import("Store,SKU,Name,Qty\nMálaga,C,Café,5\nÁvila,Łódź,,5\n", "", 0).await;
+    let (rows, mut catalog) = (Sheet::export(&shop, "rows").await, Sheet::export(&shop, "catalog").await);
+    let before = (shop.rows().await, shop.catalog_csv().await);
+    for (sheet, exported, saved) in [
+        (&rows, "Málaga", "MÃ¡laga"),
+        (&rows, "Ávila", "Ã?vila"),
+        (&rows, "Łódź", "?ód?"),
+        (&catalog, "Café", "CafÃ© solo"),
+    ] {
+        shop.write("garbled.csv", &sheet.save().replace(exported, saved));
+        let (_, error) = shop.run("import garbled.csv --mode set", 2).await;
+        assert!(error.contains(saved) && error.contains("another encoding"), "{error}");
+    }
+    assert_eq!((shop.rows().await, shop.catalog_csv().await), before);
 
-    assert!(shop.run("export rows --to rows.xlsx", 2).await.1.contains("cannot write this format"));
-    assert!(!shop.dir.path().join("rows.xlsx").exists());
+    for name in ["Cafè", "Café?", "Чай"] {
+        catalog.set(&["C"], "name", name);
+        shop.import(&catalog.save(), "", 0).await;
+        assert_eq!(shop.get("/catalog/C").await["name"], name);
+    }
+}
+
+#[tokio::test]
+async fn an_exported_workbook_has_its_baselines() {
+    let (shop, _) = exported_shop().await;
+    let entry =
+        json!({"name": " =Apple ", "category": "010", "cost": {"amountMinor": 1250, "currency": "EUR"}});
+    put(&shop.http, "/catalog/A", entry).await.expect(200);
+    for what in ["rows", "catalog", "stores"] {
+        shop.run(&format!("export {what} --to {what}.xlsx"), 0).await;
+    }
+    shop.run("sku sale S1/A 5", 0).await;
+    put(&shop.http, "/stores/S1", json!({"tradingState": "PAUSED"})).await.expect(200);
+    let report = shop.json("import rows.xlsx --mode set", 0).await;
+    assert_eq!(codes(&report["warningDetails"]), ["nothing_edited"]);
+    assert_eq!(balances(&shop).await, [10, 34, 7]);
+    shop.run("store import stores.xlsx", 0).await;
+    assert_eq!(shop.get("/stores/S1").await["tradingState"], "PAUSED");
+
+    let other = Fixture::start().await;
+    std::fs::copy(shop.dir.path().join("catalog.xlsx"), other.dir.path().join("catalog.xlsx")).unwrap();
+    other.run("import catalog.xlsx", 0).await;
+    assert_eq!(other.catalog_csv().await, shop.catalog_csv().await);
+
+    assert!(shop.run("export rows --to rows.ods", 2).await.1.contains("cannot write this format"));
+    assert!(!shop.dir.path().join("rows.ods").exists());
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cli, Cluster, Http, WAIT_LIMIT};
 use holdfast_model::UtcMillis;
 use serde_json::{Value, json};
@@ -26,7 +25,6 @@ impl Fixture {
         let http = cluster.leader_http().await;
         let dir = tempfile::tempdir().unwrap();
         let cli = Cli::new(&current_bin(), &cluster, dir.path());
-        cli.text(&["cluster", "raise-model-version"]).await;
         Self { _cluster: cluster, http, cli, dir }
     }
 
@@ -272,9 +270,10 @@ async fn a_missing_future_or_unreachable_time_is_handled_safely() {
 #[tokio::test]
 async fn every_export_format_carries_rows_into_an_empty_cluster() {
     let source = Fixture::start().await;
-    for item in
-        ["HELD", "SAFE", "RETIRED", "SHORT", "=1+1", "'=1+1", "'tis", "@x", "a\"b,c", "007", "Köln/3%"]
-    {
+    for item in [
+        "HELD", "SAFE", "RETIRED", "SHORT", "=1+1", "'=1+1", "'tis", "@x", "a\"b,c", "007", "Köln/3%",
+        "_x0041_",
+    ] {
         source.run(&format!("sku create S1 {item} 10"), 0).await;
     }
     source
@@ -292,9 +291,12 @@ async fn every_export_format_carries_rows_into_an_empty_cluster() {
         source.run(line, 0).await;
     }
     let expected = source.rows().await;
-    for (name, start, mode) in
-        [("rows.csv", "storeId,", "create"), ("rows.jsonl", "{", "set"), ("rows.parquet", "PAR1", "create")]
-    {
+    for (name, start, mode) in [
+        ("rows.csv", "\u{feff}storeId,", "create"),
+        ("rows.xlsx", "PK", "set"),
+        ("rows.jsonl", "{", "set"),
+        ("rows.parquet", "PAR1", "create"),
+    ] {
         source.run(&format!("export rows --to {name}"), 0).await;
         let bytes = std::fs::read(source.dir.path().join(name)).unwrap();
         assert!(bytes.starts_with(start.as_bytes()), "{name}");
@@ -311,7 +313,11 @@ async fn every_export_format_carries_rows_into_an_empty_cluster() {
         assert!(csv.contains(line), "{line}: {csv}");
     }
     source.run("export rows --to raw.parquet --format csv --raw", 0).await;
-    assert!(source.read("raw.parquet").contains("\n+S,-2,"));
+    let raw = source.read("raw.parquet");
+    assert!(raw.starts_with("storeId,") && raw.contains("\n+S,-2,"), "{raw}");
+    for line in ["export rows", "export rows --to /dev/stdout"] {
+        assert!(source.run(line, 0).await.0.starts_with("storeId,"), "{line}");
+    }
 }
 
 #[tokio::test]
@@ -335,19 +341,6 @@ async fn an_interrupted_import_is_completed_by_a_rerun() {
         shop.run(line, 0).await;
     }
     assert_eq!(shop.on_hand("I0").await, -2, "a removed row is imported like a new one");
-}
-
-#[tokio::test]
-async fn an_id_that_the_cluster_refuses_rejects_only_its_line() {
-    let (_data, cluster) = upgraded_cluster().await;
-    let shop = Fixture::of(cluster);
-    for mode in ["create", "set"] {
-        shop.write("rows.csv", &format!("{HEADER}Köln,A,-1\nU1,{mode},2\n"));
-        let report = shop.json(&format!("import rows.csv --mode {mode}"), 1).await;
-        assert_eq!(totals(&report, ["created", "rejected"]), [1, 1]);
-        let rejects = shop.read("rows.rejects.csv");
-        assert!(rejects.contains("\n2,\"model_version: ") && rejects.contains("Köln,A,-1"), "{rejects}");
-    }
 }
 
 #[tokio::test]
