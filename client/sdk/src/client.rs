@@ -87,8 +87,8 @@ impl Client {
         self.with_transport(self.transport().within(traceparent))
     }
 
-    /// Returns a client whose requests are refused with `cursor_other_epoch` once the cluster has been restored or replaced. Nodes
-    /// of release 0.3 and earlier do not check this. Its writes are never coalesced.
+    /// Returns a client whose requests are refused with `cursor_other_epoch` once the cluster has been restored or replaced. Its
+    /// writes are never coalesced.
     #[must_use]
     pub fn in_epoch(&self, epoch: &Epoch) -> Self {
         let mut client = self.with_transport(self.transport().in_epoch(epoch));
@@ -96,7 +96,7 @@ impl Client {
         client
     }
 
-    /// Returns a client whose movements record `name` as their `staff`, from model version 8 on. Its writes are never coalesced.
+    /// Returns a client whose movements record `name` as their `staff`. Its writes are never coalesced.
     #[must_use]
     pub fn with_staff(&self, name: &Description) -> Self {
         let mut client = self.with_transport(self.transport().with_staff(name));

@@ -1,5 +1,5 @@
 //! The parts of a run that have no movement: the book entries that agree with the records, and its changes of settings and of the
-//! catalog. They need model version 9.
+//! catalog.
 
 use holdfast_api::routes::{AgreementRoute, RunChangeRoute};
 use holdfast_api::{

@@ -37,7 +37,7 @@ pub struct CatalogQuery {
     pub contains: Option<String>,
     /// Also selects the items that have rows in the caller's stores but no entry.
     pub uncataloged: bool,
-    /// Whether each entry has its units on hand. Releases before 0.6 refuse it.
+    /// Whether each entry has its units on hand.
     pub with_on_hand: bool,
     /// The `next` of the previous page.
     pub after: Option<u64>,

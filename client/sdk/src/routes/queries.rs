@@ -70,7 +70,7 @@ pub struct OrderQuery {
     pub created_before: Option<Timestamp>,
     /// A time before which a store had picked all of its open units of the order.
     pub ready_before: Option<Timestamp>,
-    /// Selects only unpaid orders of which goods were handed over and not all returned. Releases before 0.6 refuse it.
+    /// Selects only unpaid orders of which goods were handed over and not all returned.
     pub payment_due: bool,
     /// Words that must all occur somewhere in the reference and the owner, whatever their case and accents.
     pub contains: Option<String>,
@@ -97,7 +97,7 @@ pub struct TransferQuery {
     pub from_store_id: Option<StoreId>,
     /// The destination.
     pub to_store_id: Option<StoreId>,
-    /// `SUPPLIER` for deliveries, or `STORE` for transfers between stores. Releases before 0.6 refuse it.
+    /// `SUPPLIER` for deliveries, or `STORE` for transfers between stores.
     pub source: Option<String>,
     /// The item that is sent.
     pub item_id: Option<ItemId>,
@@ -132,7 +132,7 @@ pub struct RowQuery {
     pub prefix: Option<String>,
     /// Selects only rows whose sellable quantity is at or below their low-stock level.
     pub low_stock: bool,
-    /// Like `low_stock`, with a level of 0 for a row that has none. Releases before 0.6 refuse it.
+    /// Like `low_stock`, with a level of 0 for a row that has none.
     pub low_or_sold_out: bool,
     /// Selects only oversold rows.
     pub oversold: bool,
@@ -154,7 +154,7 @@ pub struct MovementQuery {
     pub item_id: Option<ItemId>,
     /// The record's external reference.
     pub reference: Option<Reference>,
-    /// That reference, whatever its case, separators and leading zeros. Releases before 0.6 refuse it.
+    /// That reference, whatever its case, separators and leading zeros.
     pub document_number: Option<Reference>,
     /// The API key or token subject that sent the record's command.
     pub actor: Option<Actor>,
@@ -162,7 +162,7 @@ pub struct MovementQuery {
     pub staff: Option<Description>,
     /// The import or the stocktake that booked the movement.
     pub run_id: Option<holdfast_model::RunId>,
-    /// With `store_id`, whether the events of the store's orders are selected too. Releases before 0.5 refuse it.
+    /// With `store_id`, whether the events of the store's orders are selected too.
     pub order_events: bool,
     /// The sequence number to start after, such as the `next` of the previous page.
     pub after: Option<u64>,

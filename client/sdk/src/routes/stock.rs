@@ -68,7 +68,7 @@ impl Client {
         self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
     }
 
-    /// Like [`Self::count`], with the fields of model version 8, such as a run.
+    /// Like [`Self::count`], with more fields, such as a run.
     pub async fn count_row(&self, store: &StoreId, item: &ItemId, body: &NewCount) -> Result<Row, Error> {
         let command = body.clone().into_command(store.clone(), item.clone()).ok();
         self.execute(at(StockRoute::Count, &[store, item]), body, command).await
@@ -80,7 +80,7 @@ impl Client {
         self.execute(at(StockRoute::Sale, &[store, item]), body, command).await
     }
 
-    /// Like [`Self::receive`], with the fields of model version 8, such as a run.
+    /// Like [`Self::receive`], with more fields, such as a run.
     pub async fn receive_row(&self, store: &StoreId, item: &ItemId, body: &NewReceipt) -> Result<Row, Error> {
         let command = body.clone().into_command(store.clone(), item.clone()).ok();
         self.execute(at(StockRoute::Receive, &[store, item]), body, command).await

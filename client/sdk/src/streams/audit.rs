@@ -13,8 +13,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Client {
     /// Like [`Self::audit_of`], but calls `on_progress` several times a second, and has no time limit while the node reports
-    /// progress. Dropping the future stops the audit. A node of an earlier release reports none, and must finish within the call
-    /// timeout.
+    /// progress. Dropping the future stops the audit.
     ///
     /// # Errors
     /// See [`Error`].
@@ -44,10 +43,6 @@ impl Client {
             }
             OpenResult::Failed(detail) => return Err(unavailable(detail)),
         };
-        // An earlier release ignores the parameter.
-        if !lines.is_ndjson() {
-            return lines.into_json().await.map_err(unavailable);
-        }
         loop {
             match lines.next().await.map_err(unavailable)? {
                 Some(AuditLine::Progress(progress)) => on_progress(&progress),

@@ -45,7 +45,7 @@ impl Client {
     /// Downloads the ledger and the archive after the history file with the header `since`, or all of them.
     ///
     /// # Errors
-    /// See [`Error`]. Releases before 0.5 refuse it.
+    /// See [`Error`].
     pub async fn backup_history(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
         self.download_backup(nodes, "&kind=history", since, true).await
     }
@@ -53,7 +53,7 @@ impl Client {
     /// Like [`Self::backup_history`], but ends where the file with the header `until` begins. It replaces a lost history file.
     ///
     /// # Errors
-    /// See [`Error`]. Releases before 0.6 refuse it.
+    /// See [`Error`].
     pub async fn backup_history_until(
         &self,
         nodes: &[String],
@@ -66,7 +66,7 @@ impl Client {
     /// Like [`Self::backup_to_confirm`] for a full backup, without what the history files up to the one with the header `since` have.
     ///
     /// # Errors
-    /// See [`Error`]. Releases before 0.5 refuse it.
+    /// See [`Error`].
     pub async fn backup_checkpoint(&self, nodes: &[String], since: &str) -> Result<Download, Error> {
         self.download_backup(nodes, "&kind=checkpoint", Some(since), true).await
     }
@@ -79,10 +79,7 @@ impl Client {
         let request =
             || self.transport().request(Method::POST, node, ClusterRoute::BackupStored.access().path);
         let detail = match timeout(self.options().call_timeout, self.transport().open(request)).await {
-            // An older node has neither the route nor the metric.
-            Ok(Ok(response)) if matches!(response.status(), StatusCode::OK | StatusCode::NOT_FOUND) => {
-                return Ok(());
-            }
+            Ok(Ok(response)) if response.status() == StatusCode::OK => return Ok(()),
             Ok(Ok(response)) => format!("status {}", response.status()),
             Ok(Err(error)) => cause(&error),
             Err(_) => "the request timed out".to_owned(),

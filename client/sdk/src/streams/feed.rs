@@ -62,9 +62,9 @@ impl FeedEvent {
 pub struct FeedEventDetails {
     /// The record or bookmark.
     pub event: FeedEvent,
-    /// For a movement, its row's sellable quantity afterwards. `None` for a movement from before model version 10.
+    /// For a movement, its row's sellable quantity afterwards. `None` for a movement that was recorded without it.
     pub sellable: Option<i64>,
-    /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter under model version 10 or later.
+    /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter.
     pub reporter: Option<String>,
 }
 
@@ -166,7 +166,7 @@ impl Client {
     }
 
     /// Like [`Client::subscribe`], but delivers only order events: those of the whole chain, or those that a key for only `store`
-    /// would see. A store needs nodes that support model version 10.
+    /// would see.
     pub fn subscribe_to_order_events(
         &self,
         after: Option<Cursor>,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::BytesMut;
 use flate2::write::GzDecoder;
 use holdfast_api::{NDJSON, Problem, header};
-use reqwest::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE};
+use reqwest::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
 use reqwest::{Method, Response};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
@@ -138,25 +138,6 @@ impl LineStream {
             self.buffer.extend_from_slice(bytes);
         }
         Ok(())
-    }
-
-    /// Whether the node responded with a stream, and not with a single JSON document.
-    pub fn is_ndjson(&self) -> bool {
-        self.response
-            .headers()
-            .get(CONTENT_TYPE)
-            .is_some_and(|kind| kind.as_bytes().starts_with(NDJSON.as_bytes()))
-    }
-
-    /// Parses the whole response as a single JSON document.
-    ///
-    /// # Errors
-    /// Fails if the response is interrupted or invalid.
-    pub async fn into_json<T: DeserializeOwned>(self) -> Result<T, String> {
-        match timeout(self.idle_timeout, self.response.json()).await {
-            Ok(parsed) => parsed.map_err(|error| format!("{}: {}", self.node, cause(&error))),
-            Err(_) => Err(format!("{}: the response timed out", self.node)),
-        }
     }
 
     /// Whether the response has a header that only a Holdfast node sends.

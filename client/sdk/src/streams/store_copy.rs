@@ -27,7 +27,7 @@ pub enum CopyStart {
 }
 
 impl Client {
-    /// Streams `parts` of a store's data, compressed, and then their changes. It needs model version 8.
+    /// Streams `parts` of a store's data, compressed, and then their changes.
     ///
     /// Store each batch together with its `resume` token, which continues the stream after a restart, even during the first load.
     /// After [`FeedError::Compacted`], [`FeedError::Ahead`] or [`FeedError::OtherEpoch`], load a new copy.

@@ -2,12 +2,16 @@
 
 use std::time::Duration;
 
+use backon::{BackoffBuilder, ExponentialBackoff, ExponentialBuilder};
 use tokio::time::{Instant, sleep};
 
-/// The upper bound of the random delay before the first retry. It doubles with each retry.
-const FIRST_BACKOFF: Duration = Duration::from_millis(10);
-/// The cap on the backoff, not counting a node's `Retry-After`. It is short because an election takes less than a second.
-const MAX_BACKOFF: Duration = Duration::from_millis(400);
+/// The delays, not counting a node's `Retry-After`. The cap is short because an election takes less than a second. Jitter makes each up
+/// to twice as long, so that clients that failed together do not retry together.
+const DELAYS: ExponentialBuilder = ExponentialBuilder::new()
+    .with_min_delay(Duration::from_millis(5))
+    .with_max_delay(Duration::from_millis(150))
+    .with_jitter()
+    .without_max_times();
 /// The number of consecutive redirects followed without a delay. Nodes that disagree about the leader could otherwise keep a
 /// client in a tight loop.
 const MAX_REDIRECTS: u32 = 3;
@@ -15,11 +19,11 @@ const MAX_REDIRECTS: u32 = 3;
 /// refused, and a write that was never sent would then be reported as having an unknown outcome.
 const MIN_ATTEMPT: Duration = Duration::from_millis(100);
 
-/// Exponential backoff with full jitter, so that clients that failed together do not retry together.
+/// Paces the retries and redirects of one call, up to its deadline.
 pub struct Backoff {
     /// The latest start of a retry.
     deadline: Instant,
-    backoff: Duration,
+    delays: ExponentialBackoff,
     redirects: u32,
 }
 
@@ -31,7 +35,7 @@ impl Backoff {
 
     pub fn new(deadline: Instant) -> Self {
         let reserve = MIN_ATTEMPT.min(deadline.saturating_duration_since(Instant::now()) / 10);
-        Self { deadline: deadline - reserve, backoff: FIRST_BACKOFF, redirects: 0 }
+        Self { deadline: deadline - reserve, delays: DELAYS.build(), redirects: 0 }
     }
 
     /// Counts a redirect and returns whether it may be followed without a delay.
@@ -40,16 +44,15 @@ impl Backoff {
         self.redirects <= MAX_REDIRECTS && Instant::now() < self.deadline
     }
 
-    /// Sleeps before the next attempt, for `at_least` plus jitter. Returns whether enough time is left for the attempt,
+    /// Sleeps before the next attempt, for `at_least` plus the next delay. Returns whether enough time is left for the attempt,
     /// and does not sleep if it would not be.
     pub async fn wait(&mut self, at_least: Option<Duration>) -> bool {
-        let jitter = self.backoff.mul_f64(fastrand::f64());
-        let wait = at_least.unwrap_or_default() + jitter;
+        let Some(delay) = self.delays.next() else { return false };
+        let wait = at_least.unwrap_or_default() + delay;
         if Instant::now() + wait >= self.deadline {
             return false;
         }
         sleep(wait).await;
-        self.backoff = (self.backoff * 2).min(MAX_BACKOFF);
         self.redirects = 0;
         Instant::now() < self.deadline
     }

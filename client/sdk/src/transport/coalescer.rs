@@ -19,8 +19,8 @@ use crate::transport::pool::Transport;
 /// others, and a node accepts an average of only 4 KiB per embedded request, including headers.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
-/// The statuses of a server that does not take a coalesced request: an older release, a service, or a proxy. A service responds with
-/// 403 to a route that it lacks, unless the caller is an admin.
+/// The statuses of a server that does not take a coalesced request: a service or a proxy. A service responds with 403 to
+/// a route that it lacks, unless the caller is an admin.
 const UNSUPPORTED: [StatusCode; 4] = [
     StatusCode::FORBIDDEN,
     StatusCode::NOT_FOUND,

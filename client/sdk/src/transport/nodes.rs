@@ -283,7 +283,7 @@ impl Nodes {
         addresses
     }
 
-    /// Records a probe's response. A node of an older release, or one without a cluster, sends no topology.
+    /// Records a probe's response. A service, or a node without a cluster, sends no topology.
     pub fn probed(&self, node: &str, topology: Option<Topology>) {
         let mut state = self.state.lock();
         state.health.entry(node.to_owned()).or_default().has_answered_probe = true;

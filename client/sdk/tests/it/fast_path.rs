@@ -3,14 +3,14 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_sdk::api::{CALLS_PATH, ConfirmHold, ErrorCode, Hold, WireBatch};
+use holdfast_sdk::api::{CALLS_PATH, ErrorCode, Hold, HoldConfirmation, WireBatch};
 use holdfast_sdk::model::{
     ClusterTime, Command, HoldDetail, HoldId, HoldStatus, HoldView, MODEL_VERSION, Outcome, Refusal, Reply,
     Seq, codec,
 };
 use holdfast_sdk::{Client, Error, Options};
 
-use crate::support::{Act, Node, client, held, hold, impatient};
+use crate::support::{Act, Node, client, held, hold, impatient, partial_confirmation};
 
 fn id() -> HoldId {
     held()["holdId"].as_str().unwrap().parse().unwrap()
@@ -40,16 +40,18 @@ fn no_calls() -> Act {
     Act::Answer(404, Vec::new(), Vec::new())
 }
 
-const WHOLE: ConfirmHold = ConfirmHold { lines: None, reacquire: false };
-
 #[tokio::test]
 async fn concurrent_calls_share_one_batch_and_each_gets_its_own_result() {
     let unknown = Err(Refusal::UnknownHold { hold: id() });
     let made = || Ok(Outcome::Hold(view()));
     let node = Node::start([replies([made(), unknown, made()])]).await;
     let client = client(&[&node.address]).with_coalescing();
-    let (first, second, third) =
-        tokio::join!(client.hold(hold()), client.confirm(id(), &WHOLE), client.confirm(id(), &WHOLE));
+    let whole = HoldConfirmation::new();
+    let (first, second, third) = tokio::join!(
+        client.hold_sourced(hold()),
+        client.confirm_hold(id(), &whole),
+        client.confirm_hold(id(), &whole)
+    );
     assert_eq!(first.unwrap(), Hold::from(&view()));
     let refused = second.unwrap_err();
     assert_eq!(refused.problem().map(|problem| problem.code), Some(ErrorCode::UnknownHold), "{refused}");
@@ -71,7 +73,7 @@ async fn a_refused_batch_falls_back_to_individual_requests() {
         replies([Err(Refusal::KeyTableFull { cap_bytes: 1 })]),
     ] {
         let node = Node::start([trouble, no_calls(), Act::json(&held())]).await;
-        client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
+        client(&[&node.address]).with_coalescing().hold_sourced(hold()).await.unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
         assert_eq!(
             paths,
@@ -84,7 +86,13 @@ async fn a_refused_batch_falls_back_to_individual_requests() {
 async fn a_write_goes_directly_to_a_server_that_refuses_coalesced_requests() {
     for status in [403, 404, 405, 413] {
         let node = Node::start([Act::Answer(status, Vec::new(), Vec::new()), Act::json(&held())]).await;
-        client(&[&node.address]).with_coalescing().with_key("mine").unwrap().hold(hold()).await.unwrap();
+        client(&[&node.address])
+            .with_coalescing()
+            .with_key("mine")
+            .unwrap()
+            .hold_sourced(hold())
+            .await
+            .unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
         assert_eq!(paths, [CALLS_PATH, "/holds"], "{status}");
     }
@@ -93,7 +101,7 @@ async fn a_write_goes_directly_to_a_server_that_refuses_coalesced_requests() {
 #[tokio::test]
 async fn a_batch_without_a_response_is_retried_with_the_same_ids_or_reported_as_unknown() {
     let node = Node::start([Act::Cut, no_calls(), Act::json(&held())]).await;
-    client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
+    client(&[&node.address]).with_coalescing().hold_sourced(hold()).await.unwrap();
     let seen = node.seen();
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&seen[0].body).unwrap();
     let Command::Reserve { hold: first, .. } = &sent[0].command else { panic!("{sent:?}") };
@@ -101,7 +109,7 @@ async fn a_batch_without_a_response_is_retried_with_the_same_ids_or_reported_as_
 
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::NoLeader)]).await;
     let client = Client::new([&node.address], impatient()).unwrap().with_coalescing();
-    let error = client.hold(hold()).await.unwrap_err();
+    let error = client.hold_sourced(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
 }
 
@@ -110,8 +118,8 @@ async fn caller_supplied_keys_and_partial_confirmations_bypass_the_fast_path() {
     let answer = || Act::json(&held());
     let node = Node::start([no_calls(), answer(), no_calls(), answer()]).await;
     let client = client(&[&node.address]).with_coalescing();
-    client.with_key("mine").unwrap().hold(hold()).await.unwrap();
-    client.confirm(id(), &ConfirmHold { lines: Some(hold().lines), reacquire: false }).await.unwrap();
+    client.with_key("mine").unwrap().hold_sourced(hold()).await.unwrap();
+    client.confirm_hold(id(), &partial_confirmation()).await.unwrap();
     assert!(node.seen().iter().all(|request| !request.path.starts_with("/batch")));
 }
 
@@ -120,7 +128,7 @@ async fn the_client_waits_for_the_retry_after_of_an_overloaded_node() {
     let full = Act::problem(ErrorCode::Overloaded).with("retry-after", "1");
     let node = Node::start([full, no_calls(), Act::json(&held())]).await;
     let started = Instant::now();
-    client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
+    client(&[&node.address]).with_coalescing().hold_sourced(hold()).await.unwrap();
     assert!(started.elapsed() >= Duration::from_secs(1), "{:?}", started.elapsed());
 }
 
@@ -130,7 +138,7 @@ async fn the_call_timeout_overrides_a_longer_attempt_timeout() {
     let options = Options { attempt_timeout: Duration::from_secs(60), ..impatient() };
     let client = Client::new([&node.address], options).unwrap().with_coalescing();
     let started = Instant::now();
-    let error = client.hold(hold()).await.unwrap_err();
+    let error = client.hold_sourced(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
     assert!(started.elapsed() < Duration::from_secs(30), "{:?}", started.elapsed());
 }

@@ -7,7 +7,7 @@ use holdfast_sdk::model::{Command, HoldId, MODEL_VERSION, OrderId, Outcome, Refu
 use holdfast_sdk::{Client, Error, RowQuery};
 use serde_json::{from_value, json};
 
-use crate::support::{Act, Node, client, hold, impatient};
+use crate::support::{Act, Node, client, impatient, lines};
 
 const UUID: &str = "0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5";
 
@@ -104,7 +104,7 @@ async fn a_partial_cancellation_has_one_refund_id_or_the_callers_key() {
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::ExceedsOrder)]).await;
     let (client, order) = (client(&[&node.address]), format!("O-{UUID}").parse::<OrderId>().unwrap());
     let mut body = CancelOrder::new();
-    body.lines = Some(hold().lines);
+    body.lines = Some(lines());
     client.cancel_order_lines(order, body.clone()).await.unwrap_err();
     client.with_key("mine").unwrap().cancel_order_lines(order, body).await.unwrap_err();
     let seen = node.seen();

@@ -31,10 +31,10 @@ async fn a_refused_request_is_repeated_only_with_a_new_key_of_its_own() {
     let refusal = Act::problem(ErrorCode::Unauthenticated);
     let node = Node::start([refusal.clone(), refusal.clone(), refusal, Act::json(&held())]).await;
     let (client, _, file) = client(&node);
-    client.hold(hold()).await.unwrap_err();
+    client.hold_sourced(hold()).await.unwrap_err();
     std::fs::write(&file, format!("{NEW}\r\n{OLD}\r\n")).unwrap();
-    client.on_behalf(None).hold(hold()).await.unwrap_err();
-    client.hold(hold()).await.unwrap();
+    client.on_behalf(None).hold_sourced(hold()).await.unwrap_err();
+    client.hold_sourced(hold()).await.unwrap();
     assert_eq!(keys(&node), [OLD, "", OLD, NEW]);
     assert_eq!(node.seen()[2].body, node.seen()[3].body);
 }
@@ -56,7 +56,7 @@ async fn an_unusable_file_leaves_the_working_key_in_use() {
     }
     drop(file);
     key.file().unwrap().reload().unwrap_err();
-    client.hold(hold()).await.unwrap();
+    client.hold_sourced(hold()).await.unwrap();
     assert_eq!(keys(&node), [OLD]);
 }
 

@@ -1,7 +1,7 @@
 //! Tests how the client finds the leader: redirects, the leader header, and dead or unresponsive nodes.
 
 use holdfast_sdk::Error;
-use holdfast_sdk::api::{Adjust, ErrorCode};
+use holdfast_sdk::api::{Adjustment, ErrorCode};
 use holdfast_sdk::model::{ItemId, Reason, StoreId};
 
 use crate::support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
@@ -10,9 +10,9 @@ fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())
 }
 
-fn adjust() -> Adjust {
+fn adjust() -> Adjustment {
     let reason = Reason::new("found one").unwrap();
-    Adjust { delta: 1, reason, reference: None, expected_version: None }
+    Adjustment::new(1, reason)
 }
 
 #[tokio::test]
@@ -20,8 +20,8 @@ async fn a_redirect_is_followed_once_and_the_leader_remembered() {
     let leader = Node::start([Act::json(&held())]).await;
     let follower = Node::start([Act::redirect(&leader.address)]).await;
     let client = client(&[&follower.address, &leader.address]);
-    client.hold(hold()).await.unwrap();
-    client.hold(hold()).await.unwrap();
+    client.hold_sourced(hold()).await.unwrap();
+    client.hold_sourced(hold()).await.unwrap();
     assert_eq!(follower.seen().len(), 1);
     assert_eq!(follower.seen()[0].header("holdfast-redirect"), Some("1"));
     assert_eq!(leader.seen().len(), 2);
@@ -32,7 +32,7 @@ async fn a_redirect_is_followed_once_and_the_leader_remembered() {
 async fn a_redirect_to_a_leader_outside_the_endpoint_list_is_followed() {
     let leader = Node::start([Act::json(&held())]).await;
     let follower = Node::start([Act::redirect(&leader.address)]).await;
-    client(&[&follower.address]).hold(hold()).await.unwrap();
+    client(&[&follower.address]).hold_sourced(hold()).await.unwrap();
     assert_eq!(leader.seen().len(), 1);
 }
 
@@ -43,7 +43,7 @@ async fn the_leader_header_directs_the_next_write_to_the_leader() {
     let follower = Node::start([Act::json(&row()).with("holdfast-leader", &leader.address)]).await;
     let client = client(&[&follower.address, &follower.address]);
     client.row(&store, &item).await.unwrap();
-    client.adjust(&store, &item, &adjust()).await.unwrap();
+    client.adjust_row(&store, &item, &adjust()).await.unwrap();
     assert_eq!((follower.seen().len(), leader.seen().len()), (1, 1));
 }
 
@@ -51,7 +51,7 @@ async fn the_leader_header_directs_the_next_write_to_the_leader() {
 async fn a_dead_node_is_skipped() {
     let alive = Node::start([Act::json(&held())]).await;
     let dead = nobody().await;
-    client(&[&dead, &alive.address]).hold(hold()).await.unwrap();
+    client(&[&dead, &alive.address]).hold_sourced(hold()).await.unwrap();
     assert_eq!(alive.seen().len(), 1);
 }
 
@@ -60,7 +60,7 @@ async fn a_redirect_to_a_dead_leader_fails_over_to_the_next_endpoint() {
     let next = Node::start([Act::json(&held())]).await;
     let dead = nobody().await;
     let old = Node::start([Act::redirect(&dead)]).await;
-    client(&[&old.address, &next.address]).hold(hold()).await.unwrap();
+    client(&[&old.address, &next.address]).hold_sourced(hold()).await.unwrap();
     assert_eq!((old.seen().len(), next.seen().len()), (1, 1));
 }
 
@@ -68,7 +68,7 @@ async fn a_redirect_to_a_dead_leader_fails_over_to_the_next_endpoint() {
 async fn an_unresponsive_node_fails_over_to_the_next_endpoint() {
     let alive = Node::start([Act::json(&held())]).await;
     let silent = Node::start([Act::Silent]).await;
-    client_of_silent(&[&silent.address, &alive.address]).hold(hold()).await.unwrap();
+    client_of_silent(&[&silent.address, &alive.address]).hold_sourced(hold()).await.unwrap();
     assert!(!silent.seen().is_empty());
     assert_eq!(silent.seen()[0].body, alive.seen()[0].body, "the retry has the same hold id");
 }
@@ -94,7 +94,7 @@ async fn no_leader_is_retried_until_a_leader_is_elected() {
         Act::json(&held()),
     ])
     .await;
-    client(&[&node.address]).hold(hold()).await.unwrap();
+    client(&[&node.address]).hold_sourced(hold()).await.unwrap();
     assert_eq!(node.seen().len(), 3);
 }
 

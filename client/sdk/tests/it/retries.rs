@@ -2,27 +2,27 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_sdk::api::{Adjust, ConfirmHold, ErrorCode, ReleaseHold, Sale};
+use holdfast_sdk::api::{Adjustment, ErrorCode, HoldConfirmation, ReleaseHold, Sale};
 use holdfast_sdk::model::{HoldId, ItemId, Reason, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
-use crate::support::{Act, Node, client, held, hold, impatient, nobody, row};
+use crate::support::{Act, Node, client, held, hold, impatient, lines, nobody, partial_confirmation, row};
 
 fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())
 }
 
-fn adjust() -> Adjust {
+fn adjust() -> Adjustment {
     let reason = Reason::new("found one").unwrap();
-    Adjust { delta: 1, reason, reference: None, expected_version: None }
+    Adjustment::new(1, reason)
 }
 
 #[tokio::test]
 async fn a_hold_is_retried_with_its_generated_id() {
     for trouble in [Act::Cut, Act::Half, Act::problem(ErrorCode::OutcomeUnknown)] {
         let node = Node::start([trouble.clone(), trouble, Act::json(&held())]).await;
-        client(&[&node.address]).hold(hold()).await.unwrap();
+        client(&[&node.address]).hold_sourced(hold()).await.unwrap();
         let seen = node.seen();
         assert_eq!(seen.len(), 3);
         assert!(seen[0].json()["holdId"].as_str().unwrap().starts_with("H-"));
@@ -36,7 +36,7 @@ async fn a_caller_supplied_hold_id_is_kept() {
     let id: HoldId = "H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5".parse().unwrap();
     let mut body = hold();
     body.hold_id = Some(id);
-    client(&[&node.address]).hold(body).await.unwrap();
+    client(&[&node.address]).hold_sourced(body).await.unwrap();
     assert_eq!(node.seen()[0].json()["holdId"], id.to_string());
 }
 
@@ -46,8 +46,8 @@ async fn a_write_without_an_id_keeps_one_idempotency_key_across_nodes_and_attemp
     let second = Node::start([Act::Half, Act::json(&row())]).await;
     let first = Node::start([Act::Cut, Act::redirect(&second.address)]).await;
     let client = client(&[&first.address, &second.address]);
-    client.adjust(&store, &item, &adjust()).await.unwrap();
-    client.adjust(&store, &item, &adjust()).await.unwrap();
+    client.adjust_row(&store, &item, &adjust()).await.unwrap();
+    client.adjust_row(&store, &item, &adjust()).await.unwrap();
     let seen: Vec<_> = first.seen().into_iter().chain(second.seen()).collect();
     let keys: std::collections::BTreeSet<_> = seen.iter().map(|request| request.key().unwrap()).collect();
     assert_eq!(keys.len(), 2, "one key for each call: {keys:?}");
@@ -59,11 +59,10 @@ async fn partial_hold_operations_and_extensions_get_a_key_but_whole_ones_do_not(
     let id: HoldId = "H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5".parse().unwrap();
     let node = Node::start([Act::json(&held())]).await;
     let client = client(&[&node.address]);
-    let lines = Some(hold().lines);
-    client.confirm(id, &ConfirmHold { lines: None, reacquire: false }).await.unwrap();
+    client.confirm_hold(id, &HoldConfirmation::new()).await.unwrap();
     client.release(id, &ReleaseHold { lines: None, reason: None }).await.unwrap();
-    client.confirm(id, &ConfirmHold { lines: lines.clone(), reacquire: false }).await.unwrap();
-    client.release(id, &ReleaseHold { lines, reason: None }).await.unwrap();
+    client.confirm_hold(id, &partial_confirmation()).await.unwrap();
+    client.release(id, &ReleaseHold { lines: Some(lines()), reason: None }).await.unwrap();
     client.extend(id, 60).await.unwrap();
     let keyed: Vec<bool> = node.seen().iter().map(|request| request.key().is_some()).collect();
     assert_eq!(keyed, [false, false, true, true, true]);
@@ -89,7 +88,7 @@ async fn a_caller_supplied_key_is_validated_and_sent() {
     let (store, item) = s1_a();
     let node = Node::start([Act::json(&row())]).await;
     let client = client(&[&node.address]);
-    client.with_key("K 1").unwrap().adjust(&store, &item, &adjust()).await.unwrap();
+    client.with_key("K 1").unwrap().adjust_row(&store, &item, &adjust()).await.unwrap();
     assert_eq!(node.seen()[0].key(), Some("K 1"));
     for bad in ["", "a\nb", "\u{e4}", &"x".repeat(256)] {
         assert!(matches!(client.with_key(bad), Err(Error::Invalid(_))), "{bad:?}");
@@ -99,7 +98,7 @@ async fn a_caller_supplied_key_is_validated_and_sent() {
 #[tokio::test]
 async fn a_refusal_is_not_retried() {
     let node = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
-    let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
+    let error = client(&[&node.address]).hold_sourced(hold()).await.unwrap_err();
     let Error::Refused(problem) = error else { panic!("{error}") };
     assert_eq!(problem.code, ErrorCode::InsufficientStock);
     assert_eq!(node.seen().len(), 1);
@@ -110,7 +109,7 @@ async fn a_call_that_was_never_accepted_ends_at_its_deadline_as_unavailable() {
     let node = Node::start([Act::problem(ErrorCode::NoLeader)]).await;
     let client = Client::new([&node.address, &nobody().await], impatient()).unwrap();
     let started = Instant::now();
-    let error = client.hold(hold()).await.unwrap_err();
+    let error = client.hold_sourced(hold()).await.unwrap_err();
     assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
     assert!(matches!(error, Error::Unavailable { .. }), "{error}");
     assert_eq!(error.problem().unwrap().code, ErrorCode::NoLeader);
@@ -121,7 +120,7 @@ async fn a_call_that_was_never_accepted_ends_at_its_deadline_as_unavailable() {
 async fn an_unknown_outcome_stays_unknown_when_retries_find_no_leader() {
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::NoLeader)]).await;
     let client = Client::new([&node.address], impatient()).unwrap();
-    let error = client.hold(hold()).await.unwrap_err();
+    let error = client.hold_sourced(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
     assert!(node.seen().len() > 2);
 }
@@ -138,11 +137,11 @@ async fn a_refusal_before_the_key_lookup_on_a_retry_leaves_the_outcome_unknown()
     let from_a_proxy = Act::Answer(404, Vec::new(), b"no such backend".to_vec());
     for refusal in codes.map(Act::problem).into_iter().chain([from_a_proxy]) {
         let node = Node::start([Act::Cut, refusal]).await;
-        let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
+        let error = client(&[&node.address]).hold_sourced(hold()).await.unwrap_err();
         assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
     }
     let decided = Node::start([Act::Cut, Act::problem(ErrorCode::InsufficientStock)]).await;
-    let error = client(&[&decided.address]).hold(hold()).await.unwrap_err();
+    let error = client(&[&decided.address]).hold_sourced(hold()).await.unwrap_err();
     assert!(matches!(error, Error::Refused(_)), "{error}");
 }
 
@@ -168,7 +167,7 @@ async fn the_client_waits_for_the_retry_after_of_an_overloaded_node() {
     let full = Act::problem(ErrorCode::Overloaded).with("retry-after", "1");
     let node = Node::start([full, Act::json(&held())]).await;
     let started = Instant::now();
-    client(&[&node.address]).hold(hold()).await.unwrap();
+    client(&[&node.address]).hold_sourced(hold()).await.unwrap();
     assert!(started.elapsed() >= Duration::from_secs(1));
 }
 
@@ -176,10 +175,10 @@ async fn the_client_waits_for_the_retry_after_of_an_overloaded_node() {
 async fn a_gateway_error_is_an_unknown_outcome_and_is_retried_with_the_same_id() {
     let broken = Act::Answer(502, Vec::new(), b"<html>bad gateway</html>".to_vec());
     let node = Node::start([broken.clone(), Act::json(&held())]).await;
-    client(&[&node.address]).hold(hold()).await.unwrap();
+    client(&[&node.address]).hold_sourced(hold()).await.unwrap();
     assert_eq!(node.seen()[0].body, node.seen()[1].body);
     let node = Node::start([broken]).await;
-    let error = Client::new([&node.address], impatient()).unwrap().hold(hold()).await.unwrap_err();
+    let error = Client::new([&node.address], impatient()).unwrap().hold_sourced(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
 }
 
@@ -192,7 +191,7 @@ async fn a_response_that_violates_the_api_is_a_protocol_error() {
         Act::Answer(307, vec![("location", "ftp://elsewhere/".to_owned())], Vec::new()),
     ] {
         let node = Node::start([nonsense.clone()]).await;
-        let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
+        let error = client(&[&node.address]).hold_sourced(hold()).await.unwrap_err();
         assert!(matches!(error, Error::Protocol(_)), "{nonsense:?}: {error}");
         assert_eq!(node.seen().len(), 1);
     }

@@ -3,17 +3,13 @@
 use std::time::Duration;
 
 use holdfast_sdk::Error;
-use holdfast_sdk::api::{ErrorCode, NewSourcedHold};
+use holdfast_sdk::api::ErrorCode;
 use tokio::sync::oneshot;
 
 use crate::support::{Act, Node, client, held, hold};
 
 const CONFIRM: &str = "/holds/H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5/confirm";
 const RELEASE: &str = "/holds/H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5/release";
-
-fn cart() -> NewSourcedHold {
-    NewSourcedHold::new(hold().lines.into_iter().map(Into::into).collect())
-}
 
 fn paths(node: &Node) -> Vec<String> {
     node.seen().into_iter().map(|request| request.path).collect()
@@ -28,7 +24,7 @@ async fn a_successful_closure_confirms_the_hold_unless_an_order_owns_it() {
         (Act::problem(ErrorCode::HoldExpired), Err(Some(ErrorCode::HoldExpired))),
     ] {
         let node = Node::start([Act::json(&held()), confirmation]).await;
-        let result = client(&[&node.address]).with_hold(cart(), async |_| Ok::<_, Error>(7)).await;
+        let result = client(&[&node.address]).with_hold(hold(), async |_| Ok::<_, Error>(7)).await;
         assert_eq!(result.map_err(|error| error.code()), expected);
         assert_eq!(paths(&node), ["/holds", CONFIRM]);
     }
@@ -39,7 +35,7 @@ async fn a_hold_that_has_ended_does_not_run_the_closure() {
     let mut ended = held();
     ended["status"] = "RELEASED".into();
     let node = Node::start([Act::json(&ended)]).await;
-    let result = client(&[&node.address]).with_hold(cart(), async |_| Ok::<_, Error>(())).await;
+    let result = client(&[&node.address]).with_hold(hold(), async |_| Ok::<_, Error>(())).await;
     assert!(matches!(result, Err(Error::Invalid(_))), "{result:?}");
     assert_eq!(paths(&node), ["/holds"]);
 }
@@ -48,7 +44,7 @@ async fn a_hold_that_has_ended_does_not_run_the_closure() {
 async fn a_failed_closure_releases_the_hold_and_returns_its_own_error() {
     let node = Node::start([Act::json(&held()), Act::problem(ErrorCode::HoldConfirmed)]).await;
     let declined = async |_| Err::<(), _>(Error::Invalid("declined".to_owned()));
-    let error = client(&[&node.address]).with_hold(cart(), declined).await.unwrap_err();
+    let error = client(&[&node.address]).with_hold(hold(), declined).await.unwrap_err();
     assert_eq!(error.to_string(), "declined");
     assert_eq!(paths(&node), ["/holds", RELEASE]);
 }
@@ -56,7 +52,7 @@ async fn a_failed_closure_releases_the_hold_and_returns_its_own_error() {
 #[tokio::test]
 async fn a_refused_hold_does_not_run_the_closure() {
     let node = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
-    let result = client(&[&node.address]).with_hold(cart(), async |_| Ok::<_, Error>(())).await;
+    let result = client(&[&node.address]).with_hold(hold(), async |_| Ok::<_, Error>(())).await;
     assert_eq!(result.unwrap_err().code(), Some(ErrorCode::InsufficientStock));
     assert_eq!(paths(&node), ["/holds"]);
 }
@@ -71,7 +67,7 @@ async fn a_cancelled_closure_releases_the_hold() {
             started.send(()).unwrap();
             std::future::pending::<Result<(), Error>>().await
         };
-        client.with_hold(cart(), work).await
+        client.with_hold(hold(), work).await
     });
     has_started.await.unwrap();
     task.abort();

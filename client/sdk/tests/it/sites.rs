@@ -37,10 +37,10 @@ async fn concurrent_first_writes_share_one_survey_and_go_to_the_successor() {
         let (old, new) = (node(topology, NOW).await, node(successor(), SOON).await);
         let client = client(&[&old.address, &new.address]);
         client.set_probe_interval(NEVER);
-        try_join_all((0..15).map(|_| client.hold(hold()))).await.unwrap();
+        try_join_all((0..15).map(|_| client.hold_sourced(hold()))).await.unwrap();
         assert_eq!((old.seen().len(), new.seen().len(), new.probe_count()), (0, 15, 1));
 
-        client.of([&old.address]).unwrap().hold(hold()).await.unwrap();
+        client.of([&old.address]).unwrap().hold_sourced(hold()).await.unwrap();
         client.snapshot_of(&old.address).await.unwrap();
         assert_eq!(old.seen().len(), 2, "a caller can still name a replaced node");
     }
@@ -51,7 +51,7 @@ async fn the_fast_path_goes_to_the_successor() {
     let old = node(old_site(1), NOW).await;
     let new = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
     new.report(successor(), SOON);
-    client(&[&old.address, &new.address]).with_coalescing().hold(hold()).await.unwrap_err();
+    client(&[&old.address, &new.address]).with_coalescing().hold_sourced(hold()).await.unwrap_err();
     assert!(old.seen().is_empty() && new.seen()[0].path.starts_with("/batch"));
 }
 
@@ -72,14 +72,14 @@ async fn the_wait_leaves_time_for_the_write_and_a_late_response_counts() {
     let (old, new) = (node(old_site(1), NOW).await, node(successor(), Duration::from_millis(1500)).await);
     let options = Options { call_timeout: Duration::from_secs(1), ..Options::default() };
     let client = Client::new([&old.address, &new.address], options).unwrap();
-    client.hold(hold()).await.unwrap();
+    client.hold_sourced(hold()).await.unwrap();
     let heard = async {
         while client.replaced_epochs().await.is_empty() {
             sleep(SOON).await;
         }
     };
     timeout(Duration::from_secs(30), heard).await.unwrap();
-    try_join_all((0..2).map(|_| client.hold(hold()))).await.unwrap();
+    try_join_all((0..2).map(|_| client.hold_sourced(hold()))).await.unwrap();
     assert_eq!((old.seen().len(), new.seen().len()), (1, 2));
 }
 
@@ -89,7 +89,7 @@ async fn a_leader_hint_of_unknown_epoch_is_asked_before_it_gets_a_write() {
         let (old, hinted) = (node(old_site(1), NOW).await, node(topology, delay).await);
         let new = Node::start([Act::redirect(&hinted.address), Act::json(&held())]).await;
         new.report(successor(), NOW);
-        client(&[&old.address, &new.address]).hold(hold()).await.unwrap();
+        client(&[&old.address, &new.address]).hold_sourced(hold()).await.unwrap();
         assert_eq!((old.seen().len(), hinted.seen().len()), (0, writes));
     }
 }
@@ -104,7 +104,7 @@ async fn a_client_that_has_seen_a_standby_asks_again_after_a_connection_failure(
     client.set_probe_interval(NEVER);
     assert!(client.replaced_epochs().await.is_empty());
     standby.report(successor(), SOON);
-    client.hold(hold()).await.unwrap();
+    client.hold_sourced(hold()).await.unwrap();
     assert_eq!([&follower, &other, &standby].map(|node| node.seen().len()), [0, 0, 1]);
 }
 
@@ -114,7 +114,7 @@ async fn an_unavailable_successor_does_not_send_a_client_back() {
     let new = Node::start([Act::problem(ErrorCode::NoLeader)]).await;
     new.report(successor(), NOW);
     let options = Options { call_timeout: Duration::from_secs(1), ..Options::default() };
-    let result = Client::new([&old.address, &new.address], options).unwrap().hold(hold()).await;
+    let result = Client::new([&old.address, &new.address], options).unwrap().hold_sourced(hold()).await;
     assert!(result.as_ref().is_err_and(Error::may_pass) && old.seen().is_empty());
 }
 

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{Adjust, header};
+use holdfast_sdk::api::{Adjustment, header};
 use holdfast_sdk::model::{ItemId, StoreId};
 use reqwest::RequestBuilder;
 use serde::Deserialize;
@@ -121,9 +121,9 @@ impl Traffic {
             Target::Sdk(client) => {
                 let (store, item) =
                     (StoreId::new(store).map_err(text)?, ItemId::new(ITEMS[HOME]).map_err(text)?);
-                let adjust = Adjust::deserialize(body).map_err(text)?;
+                let adjust = Adjustment::deserialize(body).map_err(text)?;
                 let client = client.with_key(&key.unwrap_or_default()).map_err(text)?;
-                client.adjust(&store, &item, &adjust).await.map(drop).map_err(text)
+                client.adjust_row(&store, &item, &adjust).await.map(drop).map_err(text)
             }
             Target::Order(address) => {
                 send(self.http.post(format!("http://{address}{path}")).json(&body)).await.map(drop)

@@ -123,8 +123,7 @@ impl Client {
             .await
     }
 
-    /// Asks one node what [`Self::raise_model_version`] would do, without retries. It changes nothing. A node of release 0.4 or
-    /// earlier refuses it.
+    /// Asks one node what [`Self::raise_model_version`] would do, without retries. It changes nothing.
     pub async fn raise_plan_of(&self, endpoint: &str, to: Option<u32>) -> Result<RaisePlan, Error> {
         let query = to.map(|to| format!("?to={to}")).unwrap_or_default();
         self.call_once(endpoint, &Call::get(&(path(ModelVersionRoute::Plan, &[]) + &query))).await

@@ -19,13 +19,12 @@ impl Client {
     /// Runs the health checks on the node at `endpoint` and on every member that it reaches, without retries.
     ///
     /// # Errors
-    /// Fails if the node does not respond, or runs a release before 0.5.
+    /// Fails if the node does not respond.
     pub async fn health_of(&self, endpoint: &str) -> Result<HealthReport, Error> {
         self.call_once(endpoint, &Call::get(DiagnosisRoute::Health.access().path)).await
     }
 
-    /// Tells every known node that a service is alive, and what fails. It takes at most a second and ignores errors, such as that of
-    /// a node of release 0.5.
+    /// Tells every known node that a service is alive, and what fails. It takes at most a second and ignores errors.
     pub async fn report_service(&self, report: &ServiceReport) {
         let Ok(payload) = payload(report) else { return };
         let call = Call { method: Method::POST, payload, ..Call::get(ServiceRoute::Report.access().path) };
@@ -37,7 +36,7 @@ impl Client {
     /// Makes the node at `endpoint` forget a retired instance of a service, without retries. Returns whether it knew the instance.
     ///
     /// # Errors
-    /// Fails if the node does not respond or runs release 0.5 or older, or if the caller is not an administrator.
+    /// Fails if the node does not respond, or if the caller is not an administrator.
     pub async fn forget_service(&self, endpoint: &str, kind: &str, name: &str) -> Result<bool, Error> {
         let path = ServiceRoute::Forget.access().path_with(&[&kind, &name]);
         let call = Call { method: Method::DELETE, ..Call::get(&path) };

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use holdfast_sdk::api::{ErrorCode, NewHold, Problem};
+use holdfast_sdk::api::{ErrorCode, HoldConfirmation, LineBody, NewSourcedHold, Problem};
 use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -249,9 +249,21 @@ pub fn client_of_silent(endpoints: &[&str]) -> Client {
     Client::new(endpoints, options).unwrap()
 }
 
+/// The only line of [`hold`].
+pub fn lines() -> Vec<LineBody> {
+    serde_json::from_value(json!([{"storeId": "S1", "itemId": "A", "qty": 1}])).unwrap()
+}
+
+/// A confirmation that names its lines.
+pub fn partial_confirmation() -> HoldConfirmation {
+    let mut body = HoldConfirmation::new();
+    body.lines = Some(lines());
+    body
+}
+
 /// A request to hold one unit.
-pub fn hold() -> NewHold {
-    serde_json::from_value(json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]})).unwrap()
+pub fn hold() -> NewSourcedHold {
+    NewSourcedHold::new(lines().into_iter().map(Into::into).collect())
 }
 
 /// The response to [`hold`].
