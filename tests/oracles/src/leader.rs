@@ -4,13 +4,24 @@
 use fastrand::Rng;
 use holdfast_model::{
     Action, ClusterTime, Command, ConfigChange, Entry, Fetched, History, Inventory, ItemId, Record, Replay,
-    Reply, Request, RunId, Seq, Setting, StoreId, UtcMillis, codec,
+    Reply, Request, RunId, Seq, Setting, StoreId, UtcMillis, VERSION_10, codec,
 };
 
 use crate::commands::{Archive, keyless};
 
 /// The offset from cluster time to UTC.
 pub const MIDNIGHT_MS: i64 = 1_798_243_200_000;
+
+/// The commands that bring a new state to a model version. At version 10 they turn off the receipt notices, which no oracle predicts.
+pub fn start_at(version: u32) -> Vec<Command> {
+    let mut commands = vec![Command::RaiseModelVersion { to: version }];
+    commands.extend((version == VERSION_10).then(receipt_notices_off));
+    commands
+}
+
+pub fn receipt_notices_off() -> Command {
+    Command::Configure { changes: Vec::new() }.with_tagged(|options| options.receipt_notices = Some(false))
+}
 
 pub struct Leader {
     pub inventory: Inventory,

@@ -2,7 +2,7 @@
 //!
 //! [`naive`] is a reference model, [`sequence`] generates commands for it, and [`invariants`] must hold after every entry.
 //! [`shop`] simulates physical shelves, and so knows the right balance without using any of Holdfast's rules.
-//! [`commands`] draws every command at any model version, and checks what needs no reference model.
+//! [`commands`] draws every command, and checks what needs no reference model.
 //! [`stories`] delivers a few true reports in every order. [`mixed`] compares a leader, a follower and a restored state.
 
 #![allow(missing_docs, reason = "only this repository's tests use the crate")]

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
-use holdfast_model::MODEL_VERSION;
+use holdfast_model::{MODEL_VERSION, VERSION_10};
 use holdfast_oracles::commands::{Recording, Rules, Run, search};
 use holdfast_test_allocator as _;
 
@@ -27,15 +27,12 @@ struct Args {
     /// Run only this seed, and print its requests, replies and records.
     #[arg(long, value_name = "SEED")]
     trace: Option<u64>,
-    /// Run every seed at this model version. By default, seeds run the newest, the one before, or cross from that to the newest.
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=i64::from(MODEL_VERSION)))]
+    /// Run every seed at this model version. By default, seeds run the newest, version 10, or cross from that to the newest.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(i64::from(VERSION_10)..=i64::from(MODEL_VERSION)))]
     model_version: Option<u32>,
     /// The number of submissions in every seed. By default, seeds have 6 or 48.
     #[arg(long)]
     steps: Option<usize>,
-    /// Propose every request, as a leader of release 0.3 does. This shows the faults of older model versions.
-    #[arg(long)]
-    no_admission: bool,
     /// Write the seeds' entries to this file, with checksums of their replies, ledger records and digests.
     #[arg(long, value_name = "FILE", conflicts_with = "trace")]
     record: Option<PathBuf>,
@@ -48,7 +45,7 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
     let args = Args::parse();
     let rules = |seed| {
         let rules = args.model_version.map_or(Rules::of_seed(seed), Rules::at);
-        Rules { has_admission: !args.no_admission, steps: args.steps.unwrap_or(rules.steps), ..rules }
+        Rules { steps: args.steps.unwrap_or(rules.steps), ..rules }
     };
     let seeds = args.from..args.from.saturating_add(args.seeds);
     let has_passed = if let Some(path) = &args.record {

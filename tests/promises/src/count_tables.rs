@@ -5,7 +5,7 @@ use holdfast_report::count_list::{Sign, Signs};
 use crate::outcome::{Accuracy, ratio};
 use crate::policy::{Counts, Policy};
 use crate::scenario::Scenario;
-use crate::setup::{Mistake, without_mistakes};
+use crate::setup::Mistake;
 use crate::study::Study;
 use crate::tables::{cases, table};
 
@@ -105,24 +105,6 @@ pub fn mistakes(study: &mut Study) -> String {
             all.each_ref().map(left).join("; ")
         }))
     })
-}
-
-pub fn notices(study: &mut Study) -> String {
-    let rows = study.setups.clone().into_iter().map(|(name, case)| {
-        let [nobody, noticed] = runs(study, case, [Counts::Nobody, Counts::Noticed]);
-        let [careful] = runs(study, without_mistakes(case), [Counts::Noticed]);
-        format!(
-            "{name} | {:.0} % | {:.0} | {:.0} | {:.0} | {:.0}",
-            100.0 * ratio(sum(&nobody, |run| run.noticed_mistakes), sum(&nobody, |run| run.mistakes)),
-            7.0 * units(case, &careful, |run| run.notices),
-            units(case, &nobody, |run| run.wrong),
-            units(case, &noticed, |run| run.wrong),
-            units(case, &noticed, |run| run.counts),
-        )
-    });
-    let header = "set-up | mistakes with a notice | false notices a week | wrong units if nobody counts \
-                  | if staff count each notice's row | their counts a day";
-    table(header, rows)
 }
 
 pub fn short_picks(study: &mut Study) -> String {

@@ -58,7 +58,7 @@ struct Cli {
 /// The name of a generated part of the page, and what makes it.
 type Section = (&'static str, fn(&mut Study) -> String);
 
-const SECTIONS: [Section; 13] = [
+const SECTIONS: [Section; 12] = [
     ("summary", tables::summary),
     ("baselines", tables::stronger_baselines),
     ("groups", |study| tables::worlds(study, true)),
@@ -70,7 +70,6 @@ const SECTIONS: [Section; 13] = [
     ("capped-units", count_tables::capped_units),
     ("signs", count_tables::signs),
     ("mistakes", count_tables::mistakes),
-    ("notices", count_tables::notices),
     ("list-picks", count_tables::short_picks),
 ];
 

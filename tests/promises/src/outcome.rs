@@ -47,10 +47,6 @@ pub struct Accuracy {
     /// The ranking's counts, and those of them whose row was wrong.
     pub counts: u64,
     pub errors_found: u64,
-    pub notices: u64,
-    /// The mistakes that left a balance wrong, and those of them whose row had a notice.
-    pub mistakes: u64,
-    pub noticed_mistakes: u64,
     /// The wrong units by [`Mistake`].
     pub by_mistake: [u64; Mistake::ALL.len()],
 }
@@ -58,20 +54,8 @@ pub struct Accuracy {
 impl Accuracy {
     /// All figures, in the order in which they are cached.
     pub fn figures(&mut self) -> impl Iterator<Item = &mut u64> {
-        let Self {
-            store_days,
-            wrong,
-            capped,
-            counts,
-            errors_found,
-            notices,
-            mistakes,
-            noticed_mistakes,
-            by_mistake,
-        } = self;
-        [store_days, wrong, capped, counts, errors_found, notices, mistakes, noticed_mistakes]
-            .into_iter()
-            .chain(by_mistake)
+        let Self { store_days, wrong, capped, counts, errors_found, by_mistake } = self;
+        [store_days, wrong, capped, counts, errors_found].into_iter().chain(by_mistake)
     }
 }
 

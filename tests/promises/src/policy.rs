@@ -35,8 +35,6 @@ pub enum Counts {
     FourSigns,
     /// As many, by their true errors.
     AllKnowing,
-    /// All rows that have a new notice.
-    Noticed,
     Nobody,
     /// A rotation at another rate than the scenario's.
     RotationOf {

@@ -133,14 +133,3 @@ pub const SETUPS: [(&str, Scenario); 6] = [
         },
     ),
 ];
-
-/// The same chain with staff who make no mistake. Goods are still lost, and trucks are still late or short.
-pub fn without_mistakes(scenario: Scenario) -> Scenario {
-    let careful = |setup| Setup {
-        wrong_line_share: 0.0,
-        unseen_shortage_share: 0.0,
-        mistyped_count_share: 0.0,
-        ..setup
-    };
-    Scenario { setup: scenario.setup.map(careful), ..scenario }
-}

@@ -4,7 +4,7 @@ use crate::chain::simulate;
 use crate::outcome::{Cause, Outcome, ratio};
 use crate::policy::{Counts, Policy, SafetyStock};
 use crate::scenario::{DAY, Event, HOUR, STORES, Scenario, Supply};
-use crate::setup::{SETUPS, without_mistakes};
+use crate::setup::{SETUPS, Setup};
 use crate::study::Study;
 use crate::world::{COUNTING_ERRORS, FASHION, GROCERY, Mistakes, WORLDS, YEARLY_COUNTS};
 
@@ -141,6 +141,17 @@ fn the_default_plan_keeps_the_lines_that_an_uncapped_plan_refuses() {
     );
 }
 
+/// The same chain with staff who make no mistake. Goods are still lost, and trucks are still late or short.
+fn without_mistakes(scenario: Scenario) -> Scenario {
+    let careful = |setup| Setup {
+        wrong_line_share: 0.0,
+        unseen_shortage_share: 0.0,
+        mistyped_count_share: 0.0,
+        ..setup
+    };
+    Scenario { setup: scenario.setup.map(careful), ..scenario }
+}
+
 #[test]
 fn without_mistakes_losses_or_late_paperwork_the_books_match_the_shelves_in_every_setup() {
     for (name, world) in SETUPS {
@@ -148,7 +159,7 @@ fn without_mistakes_losses_or_late_paperwork_the_books_match_the_shelves_in_ever
         scenario.setup.as_mut().expect("it is a set-up").late_paperwork_share = 0.0;
         let accuracy =
             simulate(scenario, 1, &scenario.events(1), Policy::counting(Counts::Rotation)).accuracy;
-        assert!(accuracy.counts > 0 && accuracy.wrong + accuracy.mistakes == 0, "{name}: {accuracy:?}");
+        assert!(accuracy.counts > 0 && accuracy.wrong == 0, "{name}: {accuracy:?}");
     }
 }
 

@@ -41,6 +41,9 @@ pub const TIMING: Timing = Timing { heartbeat_ms: 100, election_min_ms: 200, ele
 /// The limits of each member's feed.
 pub const FEED: FeedOptions = FeedOptions { max_readers: 100, stall: Duration::from_secs(4) };
 
+/// See [`Options::raise_model_version_after`].
+const RAISE_AFTER: Duration = Duration::from_millis(500);
+
 /// The per-seed configuration. Its sizes are small, so that snapshots and log segment rotations are frequent.
 #[derive(Debug, Clone, Copy)]
 pub struct Sizes {
@@ -56,6 +59,8 @@ pub struct Sizes {
     pub max_queue: usize,
     /// See [`Options::read_lease`].
     pub read_lease: Duration,
+    /// Whether the first process of member 1 holds the model version, so that the cluster runs at version 10 until that one ends.
+    pub holds_model_version: bool,
 }
 
 /// A machine and the process that runs on it.
@@ -243,9 +248,11 @@ impl Cluster {
             Vec::new()
         };
         let others = ids.iter().filter(|id| **id != slot.id).map(|id| member(*id).peer);
+        let holds_version = self.0.sizes.holds_model_version && slot.id == 1 && sim_nanos() == 0;
         Options {
             // The oracle already compares digests after every entry.
             compare_every: None,
+            raise_model_version_after: (!holds_version).then_some(RAISE_AFTER),
             me: member(slot.id),
             dir: "/nonexistent".into(),
             cluster: initial_members,

@@ -216,7 +216,7 @@ pub const ROLE_CHANGES: [&str; 8] = [
     "Leader>Stopped",
 ];
 
-/// The commands that model version 5 adds. A run must see each of them both accepted and refused.
+/// The commands of the online shop. A run must see each of them both accepted and refused.
 const STOREFRONT_COMMANDS: [&str; 18] = [
     "Atomic",
     "Block",
@@ -238,15 +238,15 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
     "Unblock",
 ];
 
-/// The commands of the simulated shop that model version 7 adds. A run must see each of them both accepted and refused.
+/// The commands of the shop that takes pre-orders. A run must see each of them both accepted and refused.
 const PREORDER_COMMANDS: [&str; 6] =
     ["DeleteCatalogItem", "Order Commit", "Order Edit", "Order Pick", "PutCatalogItem", "Reschedule"];
 
 /// Counts the writes with a command that the leader refused without proposing it.
 pub const NOT_ADMITTED: &str = "writes with a command that was not admitted";
 
-/// Counts the entries that refused a dead letter while a notice took room in the queue. Few seeds have one, so a run does not need to.
-pub const FULL_WITH_NOTICE: &str = "dead letters refused beside a notice";
+/// Counts the raises of the model version after the first ledger record.
+pub const LATE_RAISES: &str = "raises of the model version under load";
 
 /// The cluster configurations that a run must cover.
 pub const CLUSTERS: [&str; 4] =
@@ -277,7 +277,7 @@ const ARCHIVE: [&str; 6] = [
 
 /// The refusals that a run must cover. The list omits `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
 /// `TooManyPairs`, whose limits no run reaches; and `KeyTableFull` and `EventTableFull`,
-/// which the current model version never returns.
+/// which only old log entries get.
 pub const REFUSALS: [&str; 61] = [
     "ApiKeyExists",
     "BatchAborted",
@@ -420,7 +420,8 @@ impl Coverage {
             .chain(COMMON_PREORDERS)
             .chain(&ARCHIVE)
             .chain(&RETRIES);
-        let counts = counts.chain(&[NOT_ADMITTED]).filter(|kind| !self.counts.contains_key(**kind));
+        let counts =
+            counts.chain(&[NOT_ADMITTED, LATE_RAISES]).filter(|kind| !self.counts.contains_key(**kind));
         let names = roles.chain(refusals).chain(feed).chain(counts).map(ToString::to_string);
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(commands).chain(verdicts).collect()
     }

@@ -24,7 +24,7 @@ mod world;
 
 use holdfast_test_allocator as _;
 
-pub use coverage::{Coverage, FULL_WITH_NOTICE, Fault};
+pub use coverage::{Coverage, Fault};
 pub use many::{Plan, Summary, run_many};
 pub use run::{Outcome, run};
 pub use scheduler::runtime::Simulated;

@@ -78,7 +78,7 @@ pub fn run(seed: u64, is_shown: bool) -> Outcome {
     }
 }
 
-fn sizes(world: &World) -> Sizes {
+fn sizes(world: &World, holds_model_version: bool) -> Sizes {
     world.draw(|rng| Sizes {
         members: [3, 3, 3, 3, 3, 3, 4, 4, 5, 5][rng.usize(0..10)],
         snapshot_min_log_bytes: rng.u64(1_000..12_000),
@@ -87,6 +87,7 @@ fn sizes(world: &World) -> Sizes {
         max_queue: rng.usize(3..20),
         // 90% of Raft's leader lease is the longest read lease that is safe with the simulated clock drift.
         read_lease: if rng.bool() { TIMING.lease() * 9 / 10 } else { Duration::ZERO },
+        holds_model_version,
     })
 }
 
@@ -104,7 +105,8 @@ async fn simulate(seed: u64, world: World) -> Duration {
     let draws_every_command = crate::workloads::every_command::generator(seed).is_some();
     let oracle = Oracle::new(world.clone(), shop, draws_every_command);
     let net = Net::new(world.clone(), oracle.clone());
-    let sizes = sizes(&world);
+    // The shop raises the version when it opens.
+    let sizes = sizes(&world, seed.is_multiple_of(3) && !has_shelves);
     world.cover(|coverage| {
         coverage.count(size_label(sizes.members), 1);
         if !sizes.read_lease.is_zero() {

@@ -83,7 +83,6 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
         }
     }
     let movements: Vec<&Value> = ledger.iter().filter(|record| owns(record)).collect();
-    letters.retain(|letter| !is_true_notice(letter, &movements));
     (report.agents.events, report.agents.dead_letters) = (acknowledged.len(), letters.len());
     let stores: BTreeSet<&String> = acknowledged.iter().map(|event| &event.store).collect();
     for store in stores.difference(&settled) {
@@ -91,20 +90,6 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
     }
     check_exactly_once(&acknowledged, &movements, &letters, report);
     check_movements(&acknowledged, &movements, report);
-}
-
-/// A count may find a surplus before a delivery. The notice about that is no event, but the ledger must have both of its movements.
-fn is_true_notice(letter: &str, movements: &[&Value]) -> bool {
-    let notice: Value = serde_json::from_str(letter).unwrap_or_default();
-    let cited = |field: &str, kind: &str| {
-        movements
-            .iter()
-            .find(|it| it["seq"] == notice[field] && it["kind"] == kind && it["itemId"] == notice["itemId"])
-    };
-    notice["notice"] == "counted_before_receipt"
-        && cited("earlierSeq", "COUNTED").zip(cited("seq", "RECEIVED")).is_some_and(|(count, receipt)| {
-            count["storeId"] == receipt["storeId"] && receipt["qty"] == notice["qty"]
-        })
 }
 
 fn check_row(store: &str, FinalRow { item, shelf, cluster, agent_on_hand }: &FinalRow, report: &mut Report) {

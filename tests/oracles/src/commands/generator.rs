@@ -6,10 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use fastrand::Rng;
-use holdfast_model::{
-    Command, History, Key, Movement, Record, Request, SHOP_FLOOR_VERSION, Seq, StoreId, UNICODE_IDS_VERSION,
-    VERSION_8, fingerprint, share_scopes,
-};
+use holdfast_model::{Command, History, Key, Record, Request, Seq, StoreId, fingerprint, share_scopes};
 
 use super::draw::{Draw, Habits, read, utc_now};
 use super::kind::{Family, Kind};
@@ -91,7 +88,7 @@ impl Generator {
         }
         let size = if self.chance(4) { self.rng.usize(2..5) } else { 1 };
         let mut requests: Vec<Request> = (0..size).map(|_| self.request(state, ledger)).collect();
-        if state.model_version() >= SHOP_FLOOR_VERSION && self.chance(16) {
+        if self.chance(16) {
             let stores: Arc<[StoreId]> = self.draw(state, ledger).stores().into();
             let actor = requests[0].actor.clone();
             for request in &mut requests {
@@ -102,7 +99,7 @@ impl Generator {
         }
         let marker = Command::Atomic { commands: size as u32 };
         let can_be_atomic = requests.iter().all(|request| request.command.can_be_atomic());
-        if size > 1 && can_be_atomic && is_supported(&marker, state) && self.rng.bool() {
+        if size > 1 && can_be_atomic && self.rng.bool() {
             let key = self.rng.bool().then(|| Key { id: self.rng.u128(..), fingerprint: self.rng.u64(..) });
             requests.insert(0, Request { key, ..keyless(marker) });
         }
@@ -119,9 +116,7 @@ impl Generator {
         let id = if self.chance(16) { 1 } else { self.rng.u128(..) };
         let key = has_key.then(|| Key { id, fingerprint: fingerprint(&command) });
         let mut draw = self.draw(state, ledger);
-        if state.model_version() >= SHOP_FLOOR_VERSION {
-            draw.add_guards(&mut command);
-        }
+        draw.add_guards(&mut command);
         attach_lookups(&mut command, state, ledger);
         Request { command, key, actor: draw.maybe(3, |draw| draw.name("user", 2)) }
     }
@@ -133,7 +128,7 @@ impl Generator {
     }
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
-        if state.model_version() >= VERSION_8 && self.story.is_empty() && self.chance(9) {
+        if self.story.is_empty() && self.chance(9) {
             let story = self.draw(state, ledger).story();
             self.begin(story, state);
         }
@@ -147,10 +142,7 @@ impl Generator {
             for _ in 0..self.deck.len() {
                 let kind = self.deck[self.rng.usize(..self.deck.len())];
                 // Single draws seldom meet all the conditions of a move.
-                if kind == Kind::Reroute
-                    && self.story.is_empty()
-                    && state.model_version() >= SHOP_FLOOR_VERSION
-                {
+                if kind == Kind::Reroute && self.story.is_empty() {
                     let story = self.draw(state, ledger).short_pick_story();
                     self.begin(story, state);
                 }
@@ -159,15 +151,14 @@ impl Generator {
                     return command;
                 }
             }
-            // An old model version may have none of the enabled kinds.
+            // The state may support none of the enabled kinds.
             self.change_mix();
         }
     }
 }
 
 fn is_supported(command: &Command, state: &History<'_>) -> bool {
-    let version = state.model_version();
-    command.needed_model_version() <= version && (version >= UNICODE_IDS_VERSION || !command.has_unicode_id())
+    command.needed_model_version() <= state.model_version()
 }
 
 /// Attaches what the leader reads from the ledger for a late count, a reversal or a void.
@@ -175,9 +166,6 @@ pub fn attach_lookups(command: &mut Command, state: &History<'_>, ledger: &[Reco
     let read = |seq: Seq| read(ledger, seq);
     if let Some(query) = state.count_query(command, utc_now(state)) {
         command.attach_lookup(query.run(read).expect("a look-up reads only committed records"));
-    } else if let Command::Count { store, item, as_of: Some(basis), .. } = command {
-        let is_seen = |it: &&Movement| it.seq <= basis.seq && it.store == *store && it.item == *item;
-        basis.on_hand = ledger.iter().filter_map(Record::movement).rfind(is_seen).map(Movement::on_hand);
     }
     if let Some(query) = state.reversal_query(command) {
         let originals = query.run(read, |movement| state.row_head(movement));

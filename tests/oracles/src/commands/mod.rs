@@ -1,6 +1,6 @@
 //! One seeded generator of every command, action and option, and the checks that must hold after any entry.
 //!
-//! There is no reference model here, so it works at every model version. [`Generator`] draws requests from the current state,
+//! There is no reference model here. [`Generator`] draws requests from the current state,
 //! [`Checker`] examines an applied entry, [`Run`] plays the leader between the two, and [`search`] runs many seeds.
 
 mod archive;

@@ -16,7 +16,7 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// Runs a seed. One that fails a check, as old rules can, is recorded up to its failure.
+    /// Runs a seed. One that fails a check is recorded up to its failure.
     pub fn of(seed: u64, rules: Rules) -> Self {
         let mut run = Run::new(seed, rules);
         _ = run.play();

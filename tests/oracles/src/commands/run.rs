@@ -3,8 +3,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{
-    ARCHIVE_VERSION, Admission, ArchiveLookup, Command, ConfigChange, Entry, Fetched, Inventory,
-    MODEL_VERSION, Record, Reply, Request, Seq, Setting, VERSION_9, Verdict,
+    ARCHIVE_VERSION, Admission, Applied, ArchiveLookup, Command, ConfigChange, Entry, Fetched, Inventory,
+    MODEL_VERSION, Record, Reply, Request, Seq, Setting, VERSION_10, Verdict,
 };
 
 use super::archive::Archive;
@@ -19,8 +19,6 @@ const PHASE_STEPS: usize = 24;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rules {
     pub version: u32,
-    /// Whether the leader runs [`Admission`]. Leaders of release 0.3 and earlier do not.
-    pub has_admission: bool,
     /// Whether the cluster is raised to the newest model version halfway through.
     pub is_raised: bool,
     /// The number of submissions after the opening.
@@ -29,14 +27,13 @@ pub struct Rules {
 
 impl Rules {
     pub const fn at(version: u32) -> Self {
-        Self { version, has_admission: true, is_raised: false, steps: 2 * PHASE_STEPS }
+        Self { version, is_raised: false, steps: 2 * PHASE_STEPS }
     }
 
-    /// Half of the seeds run the newest version, a quarter one of the two before, and a quarter cross from that to the newest.
+    /// Half of the seeds run the newest version, a quarter version 10, and a quarter cross from that to the newest.
     /// Seven seeds in eight are short, which tries more openings and gives failures that are easy to read.
     pub const fn of_seed(seed: u64) -> Self {
-        let older = MODEL_VERSION - if seed % 64 < 32 { 1 } else { 2 };
-        let long = Self::at(if seed % 4 < 2 { MODEL_VERSION } else { older });
+        let long = Self::at(if seed % 4 < 2 { MODEL_VERSION } else { VERSION_10 });
         Self {
             is_raised: seed % 4 == 3,
             steps: if seed % 32 < 4 { long.steps } else { long.steps / 8 },
@@ -82,6 +79,14 @@ impl Run {
         }
     }
 
+    /// A run that continues a recorded history, as after an upgrade. `rules.version` is the version that the history is raised to.
+    pub fn after(history: &[Entry], seed: u64, rules: Rules) -> Self {
+        let mut run = Self::new(seed, rules);
+        history.iter().for_each(|entry| _ = run.apply(entry));
+        run.checker = Checker::after(run.state.ledger_start(), &run.ledger);
+        run
+    }
+
     /// Runs the whole seed, up to its first failure. A panic is a failure too.
     pub fn play(&mut self) -> Result<(), Failure> {
         catch_unwind(AssertUnwindSafe(|| self.play_phases())).unwrap_or_else(|panic| {
@@ -97,7 +102,7 @@ impl Run {
         for step in 1..=steps {
             self.step()?;
             if self.rules.is_raised && step == steps / 2 {
-                self.raise()?;
+                self.raise(MODEL_VERSION)?;
             }
             if step % PHASE_STEPS == 0 {
                 self.generator.change_mix();
@@ -113,26 +118,23 @@ impl Run {
             &[Setting::KeyWindowMs, Setting::EndedWindowMs, Setting::EventWindowMs],
         ];
         let lowered = choices.into_iter().filter(|_| self.generator.chance(3)).flatten();
-        let lowered = lowered.filter(|setting| setting.model_version() <= self.rules.version);
         let changes = lowered.map(|&setting| ConfigChange { setting, value: setting.range().0 }).collect();
-        let commands =
-            [Command::RaiseModelVersion { to: self.rules.version }, Command::Configure { changes }];
-        self.submit(commands.map(keyless).into())?;
+        self.raise(self.rules.version)?;
+        self.submit(vec![keyless(Command::Configure { changes })])?;
         let opening = self.generator.opening(&self.state.history(&self.archived));
         self.submit(opening)
     }
 
-    /// Raises the cluster to the newest model version.
-    pub fn raise(&mut self) -> Result<(), Failure> {
+    fn raise(&mut self, to: u32) -> Result<(), Failure> {
         // An outdated archive look-up refuses the command.
-        while self.state.model_version() < MODEL_VERSION {
-            self.submit(vec![keyless(Command::RaiseModelVersion { to: MODEL_VERSION })])?;
+        while self.state.model_version() < to {
+            self.submit(vec![keyless(Command::RaiseModelVersion { to })])?;
         }
         Ok(())
     }
 
     /// Draws, applies and checks one submission.
-    pub fn step(&mut self) -> Result<(), Failure> {
+    fn step(&mut self) -> Result<(), Failure> {
         if let Some(delayed) = self.delayed.take_if(|_| self.generator.chance(3)) {
             return self.submit(delayed);
         }
@@ -156,12 +158,7 @@ impl Run {
     fn submit(&mut self, mut requests: Vec<Request>) -> Result<(), Failure> {
         while !requests.is_empty() {
             let lookup = self.archive_lookup(&requests);
-            let verdict = if self.rules.has_admission {
-                Admission::new(&self.state, lookup.as_ref(), &[]).admit(&requests)
-            } else {
-                Verdict::Admit(requests.len())
-            };
-            match verdict {
+            match Admission::new(&self.state, lookup.as_ref(), &[]).admit(&requests) {
                 Verdict::Admit(count) => {
                     ensure(count > 0, "admission: an empty entry admits nothing", &requests)?;
                     let lookup = lookup.map(|lookup| keyless(Command::ArchiveLookup(lookup)));
@@ -178,7 +175,7 @@ impl Run {
         Ok(())
     }
 
-    /// The archive's index lags behind the state, and a deposed leader's look-up is outdated.
+    /// The archive's index lags behind the state, and a deposed leader's look-up is outdated. The first raise has no look-up.
     fn archive_lookup(&mut self, requests: &[Request]) -> Option<ArchiveLookup> {
         if self.state.model_version() < ARCHIVE_VERSION {
             return None;
@@ -204,16 +201,7 @@ impl Run {
         self.trace("entry", &[(self.log.len(), entry.stamp, utc_offset_ms)]);
         self.trace("  request", &entry.requests);
         let covered = self.state.archive_bounds().covered;
-        let version = self.state.model_version();
-        let applied = self.state.apply(&entry);
-        self.trace("  reply", &applied.replies);
-        self.trace("  record", &applied.records);
-        self.log.push((entry.clone(), applied.replies.clone()));
-        self.ledger.extend_from_slice(&applied.records);
-        for record in self.state.archived_after(self.archive.last()) {
-            self.archived.extend(record.ids().map(|id| (id, Some(record.clone()))));
-        }
-        self.archive.append_from(&self.state);
+        let applied = self.apply(&entry);
 
         if let Some(Command::ArchiveLookup(lookup)) = entry.requests.last().map(|last| &last.command) {
             let is_accepted = applied.replies.last().is_some_and(|reply| reply.result.is_ok());
@@ -225,24 +213,31 @@ impl Run {
             ensure(agrees, "snapshot: a follower that loaded it diverges", &entry)?;
         }
         let mut loaded = self.checker.check(&self.state, &self.ledger, &entry, &applied)?;
-        if version >= VERSION_9 {
-            self.refused.check(&self.state, &entry, &applied)?;
-        }
-        check_retry(&mut loaded, version, &entry, &applied, |copy, requests| {
-            self.with_lookups(copy, requests)
-        })?;
+        self.refused.check(&self.state, &entry, &applied)?;
+        check_retry(&mut loaded, &entry, &applied, |copy, requests| self.with_lookups(copy, requests))?;
         self.follower = Some(loaded).filter(|loaded| loaded.digest() == self.state.digest());
         Ok(())
+    }
+
+    fn apply(&mut self, entry: &Entry) -> Applied {
+        let applied = self.state.apply(entry);
+        self.trace("  reply", &applied.replies);
+        self.trace("  record", &applied.records);
+        self.log.push((entry.clone(), applied.replies.clone()));
+        self.ledger.extend_from_slice(&applied.records);
+        for record in self.state.archived_after(self.archive.last()) {
+            self.archived.extend(record.ids().map(|id| (id, Some(record.clone()))));
+        }
+        self.archive.append_from(&self.state);
+        applied
     }
 
     fn with_lookups(&self, state: &Inventory, mut requests: Vec<Request>) -> Vec<Request> {
         for request in &mut requests {
             attach_lookups(&mut request.command, &self.state.history(&self.archived), &self.ledger);
         }
-        if state.model_version() >= ARCHIVE_VERSION {
-            let lookup = self.archive.look_up(state, &requests, self.archive.indexed);
-            requests.push(keyless(Command::ArchiveLookup(lookup)));
-        }
+        let lookup = self.archive.look_up(state, &requests, self.archive.indexed);
+        requests.push(keyless(Command::ArchiveLookup(lookup)));
         requests
     }
 

@@ -1,5 +1,5 @@
-//! Random sequences that mix the commands of all model versions, alone and in atomic batches. Half of them are raised from
-//! version 5 to the newest partway through.
+//! Random sequences that mix all commands, alone and in atomic batches. Half of them are raised from model version 10
+//! to the newest partway through.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
 //! is restored from snapshots, and a twin that never sees an atomic batch. The model's `archive::twin` tests run the same commands with
@@ -10,8 +10,8 @@ pub mod views;
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Digest, Entry, FULFILLMENT_VERSION, Fetched, Inventory,
-    MODEL_VERSION, MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signals,
+    Applied, ClusterTime, Command, ConfigChange, Digest, Entry, Fetched, Inventory, MODEL_VERSION,
+    MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signals, VERSION_10,
 };
 
 use self::views::{Consumer, Views};
@@ -126,10 +126,10 @@ impl Run {
         let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
         assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
 
-        if request.key.is_some() && is_stored(self.live.model_version(), reply) {
+        if request.key.is_some() && is_stored(reply) {
             let again = self.apply(&entry);
             assert_eq!(self.twin.apply(&entry), again);
-            check_replayed(self.live.model_version(), request, reply, &again.replies[0]).unwrap();
+            check_replayed(request, reply, &again.replies[0]).unwrap();
         }
     }
 
@@ -225,21 +225,20 @@ pub fn play(seed: u64) -> BTreeSet<String> {
     println!("seed {seed}");
     let (mut run, mut generator) = (Run::default(), Generator::new(seed, RETENTION_KINDS));
     let nothing_archived = Fetched::new();
-    let settings =
-        [(Setting::ExpiriesPerEntry, 1), (Setting::KeyWindowMs, 60_000), (Setting::EndedWindowMs, 60_000)];
+    // Even a refused request can restore an archived record to memory, so the retention windows outlast the run.
+    let settings = [
+        (Setting::ExpiriesPerEntry, 1),
+        (Setting::KeyWindowMs, 86_400_000),
+        (Setting::EndedWindowMs, 86_400_000),
+    ];
     let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
-    let setup = [Command::RaiseModelVersion { to: FULFILLMENT_VERSION }, Command::Configure { changes }];
+    let setup = [Command::RaiseModelVersion { to: VERSION_10 }, Command::Configure { changes }];
     setup.into_iter().for_each(|command| run.apply_single(keyless(command)));
     let opening = generator.opening(&run.live.history(&nothing_archived));
     opening.into_iter().for_each(|request| run.apply_single(request));
 
     for entry in 0..ENTRIES {
         if entry == RAISED_AT && seed % 2 == 1 {
-            // That version archives old records, and even a refused request can restore one to memory. Long retention windows prevent
-            // that.
-            let windows = [Setting::KeyWindowMs, Setting::EndedWindowMs];
-            let changes = windows.map(|setting| ConfigChange { setting, value: 86_400_000 }).to_vec();
-            run.apply_single(keyless(Command::Configure { changes }));
             run.apply_single(keyless(Command::RaiseModelVersion { to: MODEL_VERSION }));
         }
         let views = Views::of(&run.live);

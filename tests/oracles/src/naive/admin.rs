@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     ClusterTime, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal, Seq,
-    Setting, Stats, TransferStatus, VERSION_8,
+    Setting, Stats, TransferStatus,
 };
 
 use super::{Decision, Naive};
@@ -99,13 +99,10 @@ impl Naive {
             return Ok((Outcome::ModelVersion(to), Some(Seq(0))));
         }
         if (self.model_version..=MODEL_VERSION).contains(&to) {
-            // From version 7 on, letters keep the times that they show now.
-            self.letters = self.letter_views(None);
             self.model_version = to;
-            self.checked_after = self.checked_after.or((to >= 10).then(|| self.last_seq()));
             return Ok((Outcome::ModelVersion(to), None));
         }
-        let supported = if to > MODEL_VERSION { MODEL_VERSION } else { self.model_version.max(VERSION_8) };
+        let supported = if to > MODEL_VERSION { MODEL_VERSION } else { self.model_version };
         Err(Refusal::ModelVersion { current: self.model_version, supported })
     }
 }

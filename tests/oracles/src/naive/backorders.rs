@@ -7,7 +7,7 @@ use super::orders::of_row;
 use super::rows::unsigned;
 use super::{Naive, Order};
 
-/// An order's place in the queue for a row's goods, which model version 7 records.
+/// An order's place in the queue for a row's goods.
 #[derive(Clone)]
 pub struct Claim {
     row: RowKey,
@@ -20,9 +20,6 @@ impl Naive {
     /// Queues an order for the goods that it has just reserved. `had` is what it reserved before. It keeps its place on those rows,
     /// unless it needs more of one than there is.
     pub(super) fn queue(&mut self, id: OrderId, had: &[(RowKey, u64)]) {
-        if self.model_version < 7 {
-            return;
-        }
         for (row, qty) in self.open_lines(self.find_order(id).expect("the order was looked up").hold) {
             let (before, waits) = (of_row(had, &row), self.available(&row) < 0);
             if before == 0 || (qty > before && waits) {

@@ -33,7 +33,7 @@ fn has_other_basket(hold: &Hold, expected: &[ExpectedLine]) -> bool {
 
 impl Naive {
     /// Refuses the `parts` of a hold that exceed what their rows have or may backorder. This model commits and blocks no units.
-    pub(super) fn check_goods_are_there(&self, hold: &Hold, parts: &[(RowKey, u64)]) -> Result<(), Refusal> {
+    pub(super) fn check_goods_are_there(&self, parts: &[(RowKey, u64)]) -> Result<(), Refusal> {
         let short = parts.iter().filter_map(|(key, qty)| {
             let row = self.row(key)?;
             let there = (row.on_hand() + i128::from(row.policy.backorder_limit)).max(0);
@@ -44,12 +44,7 @@ impl Naive {
             })
         });
         let lines = Vec::from_iter(short);
-        let is_checked = self.checked_after.is_some_and(|raise| hold.created_seq > raise);
-        if is_checked && !lines.is_empty() {
-            Err(Refusal::InsufficientStock { lines, omitted: 0 })
-        } else {
-            Ok(())
-        }
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 
     pub(super) fn pay(
@@ -79,14 +74,12 @@ impl Naive {
             self.record_event(id, OrderEventKind::PaymentFailed, Some(&failed), attribution);
             self.keep_payment(id, failed);
         } else if let Err(cause) = self.sell_order(&order, report, attribution) {
-            if self.model_version >= 10 {
-                self.change_order(id, |order| order.refund_causes.push((report.id.clone(), cause)));
-            }
+            self.change_order(id, |order| order.refund_causes.push((report.id.clone(), cause)));
             let due = payment(PaymentState::RefundDue, report.amount);
             self.record_event(id, OrderEventKind::RefundDue, Some(&due), attribution);
             self.keep_payment(id, due);
         } else {
-            let (accepted, paid_at) = (payment(PaymentState::Accepted, report.amount), self.order_time());
+            let (accepted, paid_at) = (payment(PaymentState::Accepted, report.amount), Some(self.utc_now()));
             self.change_order(id, |order| order.paid_at = paid_at);
             self.end_with_status(id, OrderStatus::Paid, OrderEventKind::Paid, Some(&accepted), attribution);
             self.keep_payment(id, accepted);
@@ -140,7 +133,7 @@ impl Naive {
             OrderStatus::Placed => {
                 let open = self.open_lines(hold.id);
                 (report.options.if_short == Some(IfShort::Accept)
-                    || self.check_goods_are_there(&hold, &open).is_ok())
+                    || self.check_goods_are_there(&open).is_ok())
                     && self
                         .unless_too_large(|naive| naive.sell(hold.id, &open, EndedBy::Confirm, attribution))
                         .is_ok()

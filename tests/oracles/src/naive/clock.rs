@@ -1,4 +1,4 @@
-//! The offset to UTC, and the corrections of a wrong clock from model version 9 on.
+//! The offset to UTC, and the corrections of a wrong clock.
 
 use holdfast_model::{ClusterTime, CountTime, MAX_CLOCK_STEP_MS, Movement, Seq, UtcMillis};
 
@@ -19,6 +19,10 @@ fn recorded(count: CountTime) -> UtcMillis {
     }
 }
 
+fn is_ahead(time: UtcMillis, of: UtcMillis) -> bool {
+    time.0.saturating_sub(of.0) > MAX_CLOCK_STEP_MS
+}
+
 impl Naive {
     pub(super) fn set_offset(&mut self, offset_ms: i64) {
         let step_ms = offset_ms.saturating_sub(self.utc_offset_ms.replace(offset_ms).unwrap_or(0));
@@ -29,9 +33,9 @@ impl Naive {
                 |it: &MovedCount| it.to == count && self.now.since(it.at) <= self.config.event_window_ms;
             let from = self.rows[position].moved_count.filter(stands).map_or(count, |it| it.from);
             let to = self.out_of_future(count, |at| UtcMillis(at.0.saturating_add(step_ms)));
-            let has_returned = !self
-                .is_ahead(recorded(from), UtcMillis(recorded(count).0.saturating_add(step_ms)))
-                && !self.is_ahead(recorded(from), self.utc_now());
+            let has_returned =
+                !is_ahead(recorded(from), UtcMillis(recorded(count).0.saturating_add(step_ms)))
+                    && !is_ahead(recorded(from), self.utc_now());
             let row = &mut self.rows[position];
             if step_ms < -MAX_CLOCK_STEP_MS && to != count {
                 row.latest_count = Some(to);
@@ -50,8 +54,8 @@ impl Naive {
         correct: impl Fn(UtcMillis) -> UtcMillis,
     ) -> CountTime {
         match count {
-            CountTime::Stated(at) if self.is_ahead(at, self.utc_now()) => CountTime::Stated(correct(at)),
-            CountTime::Committed { seq, at, at_utc } if self.is_ahead(at_utc, self.utc_now()) => {
+            CountTime::Stated(at) if is_ahead(at, self.utc_now()) => CountTime::Stated(correct(at)),
+            CountTime::Committed { seq, at, at_utc } if is_ahead(at_utc, self.utc_now()) => {
                 CountTime::Committed { seq, at, at_utc: at.to_utc(self.utc_offset_ms.unwrap_or(0)) }
             }
             _ => count,
@@ -64,14 +68,10 @@ impl Naive {
         let later = self.offsets.iter().filter(|(after, _)| *after == seq).map(|(_, offset)| *offset);
         std::iter::once(first).chain(later).collect()
     }
+}
 
-    /// Whether a clock that was ahead of `offset_ms` has dated a movement that was really committed by `time`.
-    pub(super) fn is_misdated(&self, movement: &Movement, offset_ms: i64, time: UtcMillis) -> bool {
-        let committed = movement.at.to_utc(offset_ms);
-        self.is_ahead(movement.at_utc, committed) && committed <= time
-    }
-
-    fn is_ahead(&self, time: UtcMillis, of: UtcMillis) -> bool {
-        self.model_version >= 9 && time.0.saturating_sub(of.0) > MAX_CLOCK_STEP_MS
-    }
+/// Whether a clock that was ahead of `offset_ms` has dated a movement that was really committed by `time`.
+pub fn is_misdated(movement: &Movement, offset_ms: i64, time: UtcMillis) -> bool {
+    let committed = movement.at.to_utc(offset_ms);
+    is_ahead(movement.at_utc, committed) && committed <= time
 }

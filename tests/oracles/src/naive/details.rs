@@ -1,10 +1,9 @@
-//! The signals and the incoming quantities that movements carry from model version 5 on, and their links from version 8 on.
+//! The signals, the incoming quantities and the links that movements carry.
 
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Cause, FactCause, Incoming, Movement, MovementKind, OrderEventKind, Record, RowKey, Seq, Signal,
-    SignalBasis, UtcMillis, codec,
+    Cause, Incoming, Movement, MovementKind, OrderEventKind, Record, RowKey, Seq, Signal, UtcMillis, codec,
 };
 
 use super::facts::units_moved;
@@ -13,9 +12,6 @@ use super::{Naive, row_of};
 impl Naive {
     /// Adds stock signals to the movements after sequence number `before`, all written by one command or expiry.
     pub(super) fn add_details(&mut self, before: Seq) {
-        if self.model_version < 5 {
-            return;
-        }
         let written =
             self.ledger.iter().filter_map(Record::movement).filter(|movement| movement.seq > before);
         let written: Vec<Movement> = written.cloned().collect();
@@ -38,7 +34,7 @@ impl Naive {
     /// Adds to the latest movement what its transfer still has in transit.
     pub(super) fn add_incoming(&mut self) {
         let movement = self.last_movement().clone();
-        if let Some(incoming) = self.incoming_after(&movement).filter(|_| self.model_version >= 5) {
+        if let Some(incoming) = self.incoming_after(&movement) {
             self.last_movement().detail.get_or_insert_default().incoming = Some(incoming);
         }
     }
@@ -49,8 +45,7 @@ impl Naive {
             Record::Movement(movement) => movement.kind != MovementKind::Expired,
             Record::Order(event) => event.kind != OrderEventKind::Expired,
         };
-        let mut own =
-            self.ledger.iter_mut().filter(|it| self.model_version >= 8 && it.seq() > before).filter(is_own);
+        let mut own = self.ledger.iter_mut().filter(|it| it.seq() > before).filter(is_own);
         let first = own.next().map(|record| record.seq());
         for record in own {
             if let Record::Movement(movement) = record
@@ -80,24 +75,4 @@ impl Naive {
             other => unreachable!("record {seq} is {other:?}"),
         }
     }
-}
-
-/// Gives a movement its event and time, or the number, kind and time of the movement that it reverses. Only the model can set these,
-/// so they are decoded from the stored form of a record.
-pub fn set_extension(
-    movement: &mut Movement,
-    fact: Option<FactCause>,
-    reversed: Option<(Seq, MovementKind, UtcMillis)>,
-) {
-    const EXTENDED_MOVEMENT: u32 = 4;
-    let extension =
-        (fact, reversed.map(|it| (it, None::<u64>)), (0_u64, SignalBasis::Sellable), 0_u64, 0_u64);
-    let stored = (EXTENDED_MOVEMENT, &*movement, movement.detail.clone().unwrap_or_default(), extension);
-    let Ok(Record::Movement(mut extended)) = codec::decode(&codec::encode(&stored)) else {
-        unreachable!("the fields are those of an extended movement")
-    };
-    if let Some(tagged) = movement.tagged() {
-        extended.tagged_mut().clone_from(tagged);
-    }
-    *movement = extended;
 }

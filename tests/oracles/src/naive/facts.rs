@@ -1,4 +1,4 @@
-//! The reference implementation of sales, receipts and stock counts, from model version 3 on.
+//! The reference implementation of sales, receipts and stock counts.
 //!
 //! To apply a late count, it scans the row's whole ledger and classifies each movement as before or after the count. It takes the
 //! count's time and any error from the leader's look-up, but computes the sum itself. That checks both the look-up and the real model's
@@ -10,9 +10,8 @@ use holdfast_model::{
     UtcMillis, codec,
 };
 
-use super::receipts::Receipt;
 use super::rows::unsigned;
-use super::{Attribution, Decision, Naive, fits, key, row_of};
+use super::{Attribution, Decision, Naive, clock, fits, key, row_of};
 
 /// Extracts the sale, receipt or stock count that `command` reports, if any.
 pub fn fact_of(command: &Command) -> Option<Fact> {
@@ -69,26 +68,12 @@ impl Naive {
             &Attribution { reason: fact.reason.clone(), reference: fact.reference.clone(), ..attribution };
         let is_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return));
         let is_known_item = self.ledger.iter().filter_map(Record::movement).any(|it| it.item == row.item);
-        if self.model_version >= 7 && is_return && is_known_item && self.row(row).is_none() {
+        if is_return && is_known_item && self.row(row).is_none() {
             self.create(row, 0, attribution.clone())?;
         }
         self.known(row)?;
         match fact.kind {
             FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, attribution)?,
-            FactKind::Receipt(qty, ReceiptKind::Delivery)
-                if self.model_version >= 8 && fact.reference.is_some() =>
-            {
-                let (event, occurred_at) =
-                    (event_of(fact), stated(fact).filter(|time| *time <= self.utc_now()));
-                let receipt = Receipt {
-                    row: row.clone(),
-                    qty: qty.get(),
-                    event,
-                    occurred_at,
-                    attribution: attribution.clone(),
-                };
-                self.unless_too_large(|naive| naive.receive_by_reference(&receipt))?;
-            }
             FactKind::Receipt(qty, kind) => {
                 self.timed_change(fact, row, qty.get().into(), Some(kind), attribution)?;
             }
@@ -105,11 +90,11 @@ impl Naive {
     }
 
     /// When the row's latest count was taken.
-    pub(super) fn counted_at(&self, row: &RowKey) -> Option<UtcMillis> {
+    fn counted_at(&self, row: &RowKey) -> Option<UtcMillis> {
         self.row(row)?.latest_count.map(|count| self.comparable(count))
     }
 
-    pub(super) fn comparable(&self, time: CountTime) -> UtcMillis {
+    fn comparable(&self, time: CountTime) -> UtcMillis {
         match time {
             CountTime::Committed { at, at_utc, .. } if at_utc > self.utc_now() => {
                 at.to_utc(self.utc_offset_ms.unwrap_or(0))
@@ -161,7 +146,7 @@ impl Naive {
     }
 
     /// Cancels the `units` of movement `seq` if it occurred by the time of its row's latest count.
-    pub(super) fn cancel_if_counted(
+    fn cancel_if_counted(
         &mut self,
         row: &RowKey,
         (seq, units): (Seq, i128),
@@ -176,13 +161,11 @@ impl Naive {
         let attribution =
             Attribution { reason, code: Some(ReasonCode::AlreadyCounted), ..attribution.clone() };
         self.book(row, MovementKind::Counted, -units, Cause::Row, &attribution);
-        if self.model_version >= 8 {
-            self.last_movement().tagged_mut().corrects = Some(seq);
-        }
+        self.last_movement().tagged_mut().corrects = Some(seq);
     }
 
     /// The latest time that a change of the row has stated.
-    pub(super) fn newest_stated(&self, row: &RowKey) -> Option<UtcMillis> {
+    fn newest_stated(&self, row: &RowKey) -> Option<UtcMillis> {
         self.history(row).into_iter().filter_map(stated_of_change).max()
     }
 
@@ -215,19 +198,17 @@ impl Naive {
             self.cause(fact, row, stated(fact).filter(|_| matches!(time, CountTime::Stated(_))), None);
         self.unless_too_large(|naive| {
             naive.book(row, MovementKind::Counted, correction, cause, attribution);
-            if naive.model_version >= 8 {
-                let placed = match (time, lookup) {
-                    (CountTime::Stated(at), CountLookup::Past(past)) => CountTime::Placed {
-                        at,
-                        through: as_of_seq.unwrap_or(past.read_at),
-                        is_named: as_of_seq.is_some(),
-                    },
-                    _ => time,
-                };
-                // Only the model can construct this type, so decode it from its fields.
-                let fields = codec::encode(&(unsigned(counted), placed, moved_since.is_none()));
-                naive.last_movement().tagged_mut().count = codec::decode(&fields).ok();
-            }
+            let placed = match (time, lookup) {
+                (CountTime::Stated(at), CountLookup::Past(past)) => CountTime::Placed {
+                    at,
+                    through: as_of_seq.unwrap_or(past.read_at),
+                    is_named: as_of_seq.is_some(),
+                },
+                _ => time,
+            };
+            // Only the model can construct this type, so decode it from its fields.
+            let fields = codec::encode(&(unsigned(counted), placed, moved_since.is_none()));
+            naive.last_movement().tagged_mut().count = codec::decode(&fields).ok();
             // Even a superseded count takes the latest one out of the future, where several small clock steps may have left it.
             let latest = if moved_since.is_some() { Some(time) } else { naive.row_mut(row).latest_count };
             naive.row_mut(row).latest_count = latest.map(|it| naive.out_of_future(it, |_| naive.utc_now()));
@@ -270,7 +251,7 @@ impl Naive {
         };
         let follows_count_under = |offset_ms: i64| {
             let is_misdated = move |movement: &Movement| {
-                movement.seq <= past.read_at && self.is_misdated(movement, offset_ms, time)
+                movement.seq <= past.read_at && clock::is_misdated(movement, offset_ms, time)
             };
             let committed_before = history.iter().rfind(|movement| {
                 is_misdated(movement) || (movement.seq <= past.read_at && movement.at_utc <= time)

@@ -33,7 +33,7 @@ pub struct Hold {
     pub order: Option<OrderId>,
     pub lines: Vec<HoldLineView>,
     pub deadline: Option<ClusterTime>,
-    pub ended: Option<(EndedBy, ClusterTime)>,
+    pub ended: Option<EndedBy>,
     pub created_seq: Seq,
     last_seq: Seq,
 }
@@ -43,9 +43,9 @@ impl Hold {
         match self.ended {
             None => HoldStatus::Held,
             Some(_) if self.lines.iter().any(|line| line.confirmed > 0) => HoldStatus::Confirmed,
-            Some((EndedBy::Confirm, _)) => HoldStatus::Confirmed,
-            Some((EndedBy::Release, _)) => HoldStatus::Released,
-            Some((EndedBy::Expiry, _)) => HoldStatus::Expired,
+            Some(EndedBy::Confirm) => HoldStatus::Confirmed,
+            Some(EndedBy::Release) => HoldStatus::Released,
+            Some(EndedBy::Expiry) => HoldStatus::Expired,
         }
     }
 
@@ -90,18 +90,17 @@ fn check_no_order(hold: &Hold) -> Result<(), Refusal> {
     }
 }
 
+pub fn is_same_request(known: &HoldRequest, hold_request: &HoldRequest) -> bool {
+    are_same_lines(&known.lines, &hold_request.lines)
+        && *known == HoldRequest { lines: known.lines.clone(), ..hold_request.clone() }
+}
+
+/// The order of the lines does not matter.
+pub fn are_same_lines(known: &[(RowKey, u64)], lines: &[(RowKey, u64)]) -> bool {
+    known.len() == lines.len() && known.iter().all(|line| lines.contains(line))
+}
+
 impl Naive {
-    pub(super) fn is_same_request(&self, known: &HoldRequest, hold_request: &HoldRequest) -> bool {
-        self.are_same_lines(&known.lines, &hold_request.lines)
-            && *known == HoldRequest { lines: known.lines.clone(), ..hold_request.clone() }
-    }
-
-    /// From model version 7 on, the order of the lines does not matter.
-    pub(super) fn are_same_lines(&self, known: &[(RowKey, u64)], lines: &[(RowKey, u64)]) -> bool {
-        let is_permutation = known.len() == lines.len() && known.iter().all(|line| lines.contains(line));
-        known == lines || (self.model_version >= 7 && is_permutation)
-    }
-
     pub(super) fn find(&self, id: HoldId) -> Result<&Hold, Refusal> {
         self.holds.iter().find(|hold| hold.id == id).ok_or(Refusal::UnknownHold { hold: id })
     }
@@ -228,7 +227,6 @@ impl Naive {
         attribution: &Attribution,
         change: impl Fn(&mut HoldLineView, u64),
     ) {
-        let now = self.now;
         let hold = self.find_mut(id);
         for line in &mut hold.lines {
             if let Some((_, qty)) = parts.iter().find(|(row, _)| *row == line.row) {
@@ -236,7 +234,7 @@ impl Naive {
             }
         }
         if hold.lines.iter().all(|line| line.reserved == 0) {
-            hold.ended = end.map(|by| (by, now)).or(hold.ended);
+            hold.ended = end.or(hold.ended);
         }
         let cause = Cause::Hold { hold: id, expires_at: hold.deadline, order: hold.order };
         for (row, qty) in parts {
@@ -258,7 +256,7 @@ impl Naive {
             owner: owner.clone(),
         };
         if let Ok(hold) = self.touch_hold(*id) {
-            return if self.is_same_request(&hold.hold_request, &hold_request) && hold.order.is_none() {
+            return if is_same_request(&hold.hold_request, &hold_request) && hold.order.is_none() {
                 Ok((self.hold_outcome(*id), Some(hold.created_seq)))
             } else {
                 Err(Refusal::HoldExists { hold: *id, state: hold.status() })
@@ -376,15 +374,15 @@ impl Naive {
             None => {
                 let parts = self.parts(&hold, lines, |line| line.reserved)?;
                 if refuses_short {
-                    self.check_goods_are_there(&hold, &parts)?;
+                    self.check_goods_are_there(&parts)?;
                 }
                 self.unless_too_large(|naive| naive.sell(id, &parts, EndedBy::Confirm, &attribution))?;
                 Ok((self.hold_outcome(id), None))
             }
-            Some((EndedBy::Confirm, _)) => self.repeat(&hold, lines),
-            Some((EndedBy::Release, _)) => Err(Refusal::HoldReleased { hold: id }),
-            Some((EndedBy::Expiry, _)) if !reacquire => Err(Refusal::HoldExpired { hold: id }),
-            Some((EndedBy::Expiry, _)) => self.reacquire(&hold, lines, attribution),
+            Some(EndedBy::Confirm) => self.repeat(&hold, lines),
+            Some(EndedBy::Release) => Err(Refusal::HoldReleased { hold: id }),
+            Some(EndedBy::Expiry) if !reacquire => Err(Refusal::HoldExpired { hold: id }),
+            Some(EndedBy::Expiry) => self.reacquire(&hold, lines, attribution),
         }
     }
 
@@ -415,7 +413,7 @@ impl Naive {
         }
         let is_retired = |row: &&RowKey| self.row(row).is_some_and(|row| row.retired);
         let retired: Vec<RowKey> = rows.iter().filter(is_retired).cloned().collect();
-        if self.model_version >= 3 && !retired.is_empty() {
+        if !retired.is_empty() {
             return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
         }
         let short = self.short(&parts);
@@ -455,8 +453,8 @@ impl Naive {
                 });
                 Ok((self.hold_outcome(id), None))
             }
-            Some((EndedBy::Confirm, _)) => Err(Refusal::HoldConfirmed { hold: id }),
-            Some((EndedBy::Release | EndedBy::Expiry, _)) => self.repeat(&hold, lines),
+            Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold: id }),
+            Some(EndedBy::Release | EndedBy::Expiry) => self.repeat(&hold, lines),
         }
     }
 
@@ -500,9 +498,9 @@ impl Naive {
         self.check_ttl(ttl_ms)?;
         let hold = hold?;
         match hold.ended {
-            Some((EndedBy::Confirm, _)) => return Err(Refusal::HoldConfirmed { hold: id }),
-            Some((EndedBy::Release, _)) => return Err(Refusal::HoldReleased { hold: id }),
-            Some((EndedBy::Expiry, _)) => return Err(Refusal::HoldExpired { hold: id }),
+            Some(EndedBy::Confirm) => return Err(Refusal::HoldConfirmed { hold: id }),
+            Some(EndedBy::Release) => return Err(Refusal::HoldReleased { hold: id }),
+            Some(EndedBy::Expiry) => return Err(Refusal::HoldExpired { hold: id }),
             None => {}
         }
         let later = self.now.plus(ttl_ms);
@@ -513,20 +511,5 @@ impl Naive {
             hold.order.into_iter().for_each(|order| self.raise_version(order));
         }
         Ok((self.hold_outcome(id), None))
-    }
-
-    /// Forgets up to `limit` ended holds whose retention window has passed, oldest first.
-    pub(super) fn forget_holds(&mut self, limit: usize) {
-        for _ in 0..limit {
-            let is_kept = |hold: &&Hold| self.orders.iter().any(|order| order.hold == hold.id);
-            let ended = self.holds.iter().filter(|hold| !is_kept(hold));
-            let ended = ended.filter_map(|hold| Some((hold.ended?.1, hold.created_seq, hold.id)));
-            match ended.min() {
-                Some((at, _, id)) if self.is_past_retention(at) => {
-                    self.holds.retain(|hold| hold.id != id);
-                }
-                _ => return,
-            }
-        }
     }
 }

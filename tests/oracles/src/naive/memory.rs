@@ -9,8 +9,6 @@ use holdfast_model::{
 use super::Naive;
 use super::facts::fact_of;
 
-/// The bytes that each idempotency key or event id counts towards the size limit of its dedup table.
-const RECORD_BYTES: u64 = 64;
 /// The maximum number of stock rows in an error that is stored for replay.
 const KEPT_ROWS: usize = 13;
 /// The maximum number of out-of-stock lines in an error that is stored for replay.
@@ -28,7 +26,6 @@ pub struct KeyMemory {
 pub struct EventMemory {
     id: (StoreId, EventId),
     reported: Command,
-    at: ClusterTime,
     reply: Reply,
 }
 
@@ -45,63 +42,17 @@ impl Naive {
     /// Checks the request's idempotency key. Returns the replayed reply or an error, or `None` if the request should be executed.
     pub(super) fn reply_for_key(&self, request: &Request) -> Option<Reply> {
         let key = request.key?;
-        if let Some(known) = self.keys.iter().find(|known| known.id == key.id) {
-            let is_same = known.fingerprint == key.fingerprint;
-            let replay = || self.replay(&known.reply, &request.command);
-            return Some(if is_same { replay() } else { refused(Refusal::KeyReused) });
-        }
-        let cap_bytes = self.config.key_table_cap_bytes;
-        let is_full = !self.archives() && (self.keys.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
-        is_full.then(|| refused(Refusal::KeyTableFull { cap_bytes }))
+        let known = self.keys.iter().find(|known| known.id == key.id)?;
+        let is_same = known.fingerprint == key.fingerprint;
+        Some(if is_same { self.replay(&known.reply, &request.command) } else { refused(Refusal::KeyReused) })
     }
 
     pub(super) fn remember_key(&mut self, request: &Request, reply: &Reply) {
         let Some(key) = request.key else { return };
-        let is_kept = match reply.result {
-            Err(Refusal::SubscriptionsFull { .. } | Refusal::ApiKeysFull { .. }) => self.model_version >= 9,
-            Err(Refusal::EventTableFull { .. } | Refusal::DeadLettersFull { .. } | Refusal::StaleLookup) => {
-                false
-            }
-            _ => true,
-        };
-        if is_kept {
+        if !matches!(reply.result, Err(Refusal::DeadLettersFull { .. } | Refusal::StaleLookup)) {
             let (id, fingerprint, at, reply) = (key.id, key.fingerprint, self.now, reply.clone());
             self.keys.push(KeyMemory { id, fingerprint, at, reply });
-            self.keep(request.command.plain());
         }
-    }
-
-    /// Restarts the retention window of the command's ended hold, transfer or order, because a stored key now refers to it.
-    fn keep(&mut self, command: &Command) {
-        let now = self.now;
-        match command {
-            Command::Reserve { hold: id, .. }
-            | Command::Confirm { hold: id, .. }
-            | Command::Release { hold: id, .. }
-            | Command::Extend { hold: id, .. } => {
-                let ended = self.holds.iter_mut().filter(|hold| hold.id == *id);
-                ended.for_each(|hold| hold.ended = hold.ended.map(|(by, _)| (by, now)));
-            }
-            Command::Transfer { transfer: id, .. }
-            | Command::ReceiveTransfer { transfer: id, .. }
-            | Command::CloseTransfer { transfer: id, .. }
-            | Command::CancelTransfer { transfer: id, .. } => {
-                let ended = self.transfers.iter_mut().filter(|transfer| transfer.view.transfer == *id);
-                ended.for_each(|transfer| transfer.ended_at = transfer.ended_at.map(|_| now));
-            }
-            Command::Order { order: id, .. } => {
-                let ended = self.orders.iter_mut().filter(|order| order.id == *id);
-                ended.for_each(|order| order.ended_at = order.ended_at.map(|_| now));
-            }
-            _ => {}
-        }
-    }
-
-    /// Whether a record that ended at `at` can be deleted: its retention window has passed, and no stored idempotency key can refer to
-    /// it.
-    pub(super) fn is_past_retention(&self, at: ClusterTime) -> bool {
-        let key_is_left = self.keys.iter().any(|known| known.at <= at);
-        self.now.since(at) > self.config.ended_window_ms && !key_is_left
     }
 
     /// Checks the request's event id. Returns the replayed reply or an error, or `None` if the request should be executed.
@@ -114,47 +65,24 @@ impl Naive {
             return Some(if is_same { replay() } else { refused(Refusal::EventExists) });
         }
         let window_ms = self.config.event_window_ms;
-        if let Some(offset) = self.utc_offset_ms {
-            let oldest = i128::from(self.now.to_utc(offset).0) - i128::from(window_ms);
-            if i128::from(event.occurred_at.0) < oldest {
-                return Some(refused(Refusal::EventTooOld { window_ms }));
-            }
-        }
-        let cap_bytes = self.config.event_table_cap_bytes;
-        let is_full = !self.archives() && (self.events.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
-        is_full.then(|| refused(Refusal::EventTableFull { cap_bytes }))
+        let oldest = i128::from(self.now.to_utc(self.utc_offset_ms?).0) - i128::from(window_ms);
+        (i128::from(event.occurred_at.0) < oldest).then(|| refused(Refusal::EventTooOld { window_ms }))
     }
 
     pub(super) fn remember_event(&mut self, request: &Request, reply: &Reply) {
         let Some((store, event)) = request.command.event() else { return };
         if reply.result.is_ok() {
             let (id, reported) = ((store.clone(), event.id.clone()), reported(&request.command));
-            self.events.push(EventMemory { id, reported, at: self.now, reply: reply.clone() });
+            self.events.push(EventMemory { id, reported, reply: reply.clone() });
         }
     }
 
-    /// Whether old records go to an archive. No table is then ever full, and event ids and ended records stay known.
-    fn archives(&self) -> bool {
-        self.model_version >= 6
-    }
-
-    /// Deletes records whose retention window has passed. The limit per kind of record grows with the entry's number of `requests`.
-    pub(super) fn forget(&mut self, requests: usize) {
+    /// Deletes the idempotency keys whose window has passed. The limit grows with the entry's number of `requests`.
+    pub(super) fn forget_keys(&mut self, requests: usize) {
         let limit = 64 + 2 * requests;
         let (now, window) = (self.now, self.config.key_window_ms);
         let over = self.keys.iter().take_while(|known| now.since(known.at) > window).count();
         self.keys.drain(..over.min(limit));
-        let window = self.config.event_window_ms;
-        self.waiting.retain(|receipt| now.since(receipt.since) <= window);
-        self.evidence.retain(|_, evidence| now.since(evidence.changed_at) <= window);
-        if self.archives() {
-            return;
-        }
-        let over = self.events.iter().take_while(|known| now.since(known.at) > window).count();
-        self.events.drain(..over.min(limit));
-        self.forget_holds(limit);
-        self.forget_transfers(limit);
-        self.forget_orders(limit);
     }
 
     /// Builds the reply to a retry from the stored reply and the current state.

@@ -4,8 +4,8 @@
 //! indexes or packed encodings, and finds records by linear search. It detects overflow by making a change, checking the totals and
 //! rolling back. It shares only data types and the derivation of ids with the real model.
 //!
-//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules, fields and
-//! notices that versions 6 to 10 change or add for them. It keeps what the real model archives. `mixed` tests the newer commands.
+//! It has the basic commands on rows, holds, orders, transfers and the registry, under the rules of model versions 10 and 11. At version
+//! 10, receipt notices must be off. It keeps what the real model archives. `mixed` tests the other commands.
 
 mod admin;
 mod backorders;
@@ -15,9 +15,7 @@ mod details;
 mod facts;
 mod holds;
 mod memory;
-mod notices;
 mod orders;
-mod receipts;
 mod registry;
 mod replies;
 mod rows;
@@ -33,10 +31,8 @@ use holdfast_model::{
 
 use holds::Hold;
 use memory::{EventMemory, KeyMemory};
-use notices::Evidence;
 pub use orders::Order;
-use receipts::Waiting;
-pub use replies::Replies;
+pub use replies::{Replies, copy_refund_keys};
 use rows::Row;
 use transfers::Transfer;
 
@@ -54,8 +50,6 @@ pub struct Naive {
     /// The new start of the ledger, if the current entry has trimmed it.
     trimmed: Option<Seq>,
     model_version: u32,
-    /// The last record from before model version 10.
-    checked_after: Option<Seq>,
     config: Config,
     rows: Vec<Row>,
     holds: Vec<Hold>,
@@ -66,8 +60,6 @@ pub struct Naive {
     api_keys: Vec<(Actor, ApiKeyAction)>,
     keys: Vec<KeyMemory>,
     events: Vec<EventMemory>,
-    waiting: Vec<Waiting>,
-    evidence: BTreeMap<RowKey, Evidence>,
 }
 
 /// The result of a command. The sequence number is set only for a replay, and is that of the original record.
@@ -99,7 +91,6 @@ impl Naive {
             ledger_start: Seq(1),
             trimmed: None,
             model_version: 1,
-            checked_after: None,
             config: Config::default(),
             rows: Vec::new(),
             holds: Vec::new(),
@@ -110,8 +101,6 @@ impl Naive {
             api_keys: Vec::new(),
             keys: Vec::new(),
             events: Vec::new(),
-            waiting: Vec::new(),
-            evidence: BTreeMap::new(),
         }
     }
 
@@ -123,18 +112,13 @@ impl Naive {
             self.set_offset(offset_ms);
         }
         self.sweep();
-        self.forget(entry.requests.len());
+        self.forget_keys(entry.requests.len());
         let replies = entry.requests.iter().map(|request| self.decide(request)).collect();
         let records = self.ledger[before..].to_vec();
         Applied { replies, records, trim_before: self.trimmed }
     }
 
     fn decide(&mut self, request: &Request) -> Reply {
-        // Non-ASCII ids need model version 4. The generator puts "ö" in every such id and nowhere else, so searching for it finds them.
-        if self.model_version < 4 && format!("{:?}", request.command).contains('ö') {
-            let refusal = Refusal::ModelVersion { current: self.model_version, supported: 4 };
-            return Reply { result: Err(refusal), seq: Seq(0), replayed: false };
-        }
         if let Some(reply) = self.reply_for_key(request) {
             return reply;
         }
@@ -149,20 +133,10 @@ impl Naive {
 
     fn perform_and_reply(&mut self, request: &Request) -> Reply {
         let before = self.last_seq();
-        let mut result = self.perform(request);
+        let result = self.perform(request);
         let made = if self.last_seq() > before { self.last_seq() } else { Seq(0) };
         self.link_movements(before);
-        self.settle_receipts(before);
         self.add_details(before);
-        self.review_notices(before);
-        // A reply shows what the matches have changed, but its sequence number is the command's own.
-        match &mut result {
-            Ok((Outcome::Transfer(view), None)) => {
-                *view = self.transfer_view(view.transfer).expect("it was just changed");
-            }
-            Ok((Outcome::Row(view), None)) => *view = self.row_view(&view.row).expect("it was just changed"),
-            _ => {}
-        }
         match result {
             Ok((outcome, None)) => Reply { result: Ok(outcome), seq: made, replayed: false },
             Ok((outcome, Some(seq))) => Reply { result: Ok(outcome), seq, replayed: true },
@@ -173,17 +147,12 @@ impl Naive {
     fn perform(&mut self, request: &Request) -> Decision {
         let attribution = attribution(request);
         let has_key = request.key.is_some();
-        if let Some(fact) = facts::fact_of(&request.command).filter(|_| self.model_version >= 3) {
+        if let Some(fact) = facts::fact_of(&request.command) {
             return self.timed_fact(&fact, attribution);
         }
         let options = &request.command.options().tagged;
         match request.command.plain() {
-            Command::ReactivateSku { store, item } if self.model_version >= 3 => {
-                self.reactivate(&key(store, item), &attribution)
-            }
-            Command::Fact(_) | Command::ReactivateSku { .. } => {
-                Err(Refusal::ModelVersion { current: self.model_version, supported: 3 })
-            }
+            Command::ReactivateSku { store, item } => self.reactivate(&key(store, item), &attribution),
             Command::Tick => Ok((Outcome::Ticked, None)),
             Command::CreateSku { store, item, opening } => {
                 self.create(&key(store, item), u128::from(*opening), attribution)
@@ -199,16 +168,6 @@ impl Naive {
             Command::Extend { hold, ttl_ms } => self.extend(*hold, *ttl_ms, attribution),
             Command::Adjust { store, item, delta, expected_version, .. } => {
                 self.adjust(&key(store, item), i128::from(*delta), *expected_version, attribution)
-            }
-            Command::Count { store, item, counted, as_of, event, .. } => {
-                let cause = cause(event.as_ref());
-                self.count(&key(store, item), i128::from(*counted), *as_of, cause, attribution)
-            }
-            Command::RecordSale { store, item, qty, event, .. } => {
-                self.fact(MovementKind::Sold, &key(store, item), *qty, cause(event.as_ref()), attribution)
-            }
-            Command::Receive { store, item, qty, event, .. } => {
-                self.fact(MovementKind::Received, &key(store, item), *qty, cause(event.as_ref()), attribution)
             }
             Command::Transfer { .. } => self.ship(&request.command, attribution),
             Command::ReceiveTransfer { transfer, qty } => self.arrive(*transfer, *qty, has_key, attribution),
@@ -261,10 +220,10 @@ impl Naive {
             detail: None,
         }));
         let sellable = if found.retired { 0 } else { self.sellable(row) };
-        if self.model_version >= 10 && sellable != self.available(row) {
+        if sellable != self.available(row) {
             self.last_movement().tagged_mut().sellable = Some(rows::signed(sellable));
         }
-        if self.model_version >= 8 && attribution.code.is_some() {
+        if attribution.code.is_some() {
             self.last_movement().tagged_mut().reason_code = attribution.code;
         }
     }
@@ -304,10 +263,6 @@ fn row_of(movement: &Movement) -> RowKey {
 
 fn key(store: &StoreId, item: &ItemId) -> RowKey {
     RowKey { store: store.clone(), item: item.clone() }
-}
-
-fn cause(event: Option<&holdfast_model::Event>) -> Cause {
-    event.map_or(Cause::Row, |event| Cause::Event { event: event.id.clone() })
 }
 
 fn attribution(request: &Request) -> Attribution {

@@ -1,4 +1,4 @@
-//! The life cycle of orders: place, replace lines, cancel, refund, expire and forget.
+//! The life cycle of orders: place, replace lines, cancel, refund and expire.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use holdfast_model::{
 
 use super::backorders::Claim;
 use super::checkout::PaymentReport;
-use super::holds::{EndedBy, HoldRequest, merge};
+use super::holds::{EndedBy, HoldRequest, are_same_lines, is_same_request, merge};
 use super::rows::signed;
 use super::{Attribution, Decision, Naive};
 
@@ -27,14 +27,12 @@ pub struct Order {
     pub(super) created_seq: Seq,
     status_seq: Seq,
     version: u64,
-    /// When the order was placed and paid, if that was under model version 7.
-    created_at: Option<UtcMillis>,
+    created_at: UtcMillis,
     pub(super) paid_at: Option<UtcMillis>,
     pub(super) claims: Vec<Claim>,
-    pub ended_at: Option<ClusterTime>,
 }
 
-/// A request to replace an order's lines. Model version 7 records it, even if it changed nothing.
+/// A request to replace an order's lines. It is recorded even if it changed nothing.
 #[derive(Clone)]
 struct Replacement {
     hold: HoldId,
@@ -101,8 +99,8 @@ impl Naive {
         let order = self.find_order(id).ok()?;
         let mut detail = OrderDetail::default();
         (detail.created_at, detail.paid_at, detail.backorders) =
-            (order.created_at, order.paid_at, self.backorders(order));
-        detail.tagged.version = (self.model_version >= 8).then_some(order.version);
+            (Some(order.created_at), order.paid_at, self.backorders(order));
+        detail.tagged.version = Some(order.version);
         detail.tagged.refund_causes.clone_from(&order.refund_causes);
         Some(OrderView {
             order: id,
@@ -110,7 +108,7 @@ impl Naive {
             reference: order.reference.clone(),
             hold: self.hold_view(order.hold).expect("an order keeps its hold"),
             payments: order.payments.iter().map(|(payment, _)| payment.clone()).collect(),
-            detail: (detail != OrderDetail::default()).then(|| Box::new(detail)),
+            detail: Some(Box::new(detail)),
         })
     }
 
@@ -162,22 +160,15 @@ impl Naive {
     }
 
     pub(super) fn raise_version(&mut self, id: OrderId) {
-        if self.model_version >= 8 {
-            self.change_order(id, |order| order.version += 1);
-        }
+        self.change_order(id, |order| order.version += 1);
     }
 
-    /// The stores that an order event names from model version 7 on: those of the lines of `holds`.
+    /// The stores that an order event names: those of the lines of `holds`.
     fn stores_of(&self, holds: &[HoldId]) -> Vec<StoreId> {
-        let holds = self.holds.iter().filter(|hold| self.model_version >= 7 && holds.contains(&hold.id));
+        let holds = self.holds.iter().filter(|hold| holds.contains(&hold.id));
         let stores: BTreeSet<&StoreId> =
             holds.flat_map(|hold| &hold.lines).map(|line| &line.row.store).collect();
         stores.into_iter().cloned().collect()
-    }
-
-    /// The time that an order records from model version 7 on.
-    pub(super) fn order_time(&self) -> Option<UtcMillis> {
-        (self.model_version >= 7).then(|| self.utc_now())
     }
 
     pub(super) fn end_with_status(
@@ -188,8 +179,7 @@ impl Naive {
         payment: Option<&Payment>,
         attribution: &Attribution,
     ) {
-        let now = self.now;
-        self.change_order(id, |order| (order.status, order.ended_at) = (status, Some(now)));
+        self.change_order(id, |order| order.status = status);
         let seq = self.record_event(id, kind, payment, attribution);
         self.change_order(id, |order| order.status_seq = seq);
     }
@@ -216,8 +206,7 @@ impl Naive {
         let hold_request =
             HoldRequest { lines: merged.clone().unwrap_or_default(), ttl_ms, allow_partial: false, owner };
         if let Ok(order) = self.touch_order(id) {
-            let is_same =
-                self.is_same_request(&order.hold_request, &hold_request) && order.reference == reference;
+            let is_same = is_same_request(&order.hold_request, &hold_request) && order.reference == reference;
             return if is_same {
                 self.replay_order(id, order.created_seq)
             } else {
@@ -245,10 +234,9 @@ impl Naive {
             created_seq: seq,
             status_seq: seq,
             version: 1,
-            created_at: self.order_time(),
+            created_at: self.utc_now(),
             paid_at: None,
             claims: Vec::new(),
-            ended_at: None,
         };
         self.orders.push(order);
         self.queue(id, &[]);
@@ -330,23 +318,20 @@ impl Naive {
         let order = self.touch_order(id);
         let merged = merge(lines);
         let (order, merged) = (order?, merged?);
-        let is_request =
-            |known: &&Replacement| known.hold == hold && self.are_same_lines(&known.lines, &merged);
+        let is_request = |known: &&Replacement| known.hold == hold && are_same_lines(&known.lines, &merged);
         if let Some(known) = order.replacements.iter().find(is_request) {
             return self.replay_order(id, known.seq);
         }
         let known = self.find(hold).ok().filter(|known| known.order == Some(id));
-        if let Some(known) = known.filter(|known| self.are_same_lines(&known.hold_request.lines, &merged)) {
+        if let Some(known) = known.filter(|known| are_same_lines(&known.hold_request.lines, &merged)) {
             return self.replay_order(id, known.created_seq.next());
         }
         if order.status != OrderStatus::Placed {
             return Err(order.conflict());
         }
         let (outcome, repeats) = self.swap_hold(&order, hold, merged.clone(), attribution)?;
-        if self.model_version >= 7 {
-            let seq = repeats.unwrap_or(self.last_seq());
-            self.change_order(id, |order| order.replacements.push(Replacement { hold, lines: merged, seq }));
-        }
+        let seq = repeats.unwrap_or(self.last_seq());
+        self.change_order(id, |order| order.replacements.push(Replacement { hold, lines: merged, seq }));
         Ok((outcome, repeats))
     }
 
@@ -358,7 +343,7 @@ impl Naive {
         attribution: &Attribution,
     ) -> Decision {
         let (id, old) = (order.id, self.find(order.hold).expect("an order keeps its hold").clone());
-        if self.are_same_lines(&old.hold_request.lines, &merged) {
+        if are_same_lines(&old.hold_request.lines, &merged) {
             return self.replay_order(id, old.created_seq.next());
         }
         self.check_new_hold(hold)?;
@@ -390,7 +375,6 @@ impl Naive {
         })?;
         for record in &mut self.ledger[first..] {
             if let Record::Movement(it) = record
-                && self.model_version >= 10
                 && unchanged.iter().any(|row| (&row.store, &row.item) == (&it.store, &it.item))
             {
                 it.reason = Reason::new("another line of the order changed").ok();
@@ -420,9 +404,9 @@ impl Naive {
     fn cancel_order(&mut self, id: OrderId, attribution: &Attribution) -> Decision {
         let order = self.touch_order(id)?;
         match order.status {
-            OrderStatus::Expired if self.model_version >= 7 => {
+            OrderStatus::Expired => {
                 let hold = self.find_mut(order.hold);
-                hold.ended = hold.ended.map(|(_, at)| (EndedBy::Release, at));
+                hold.ended = Some(EndedBy::Release);
                 hold.lines.iter_mut().for_each(|line| line.released += std::mem::take(&mut line.expired));
                 self.end_with_status(
                     id,
@@ -433,7 +417,7 @@ impl Naive {
                 );
                 self.order_done(id)
             }
-            OrderStatus::Cancelled | OrderStatus::Expired => self.replay_order(id, order.status_seq),
+            OrderStatus::Cancelled => self.replay_order(id, order.status_seq),
             OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
             OrderStatus::Placed => {
                 let open = self.open_lines(order.hold);
@@ -472,25 +456,7 @@ impl Naive {
         let refunded = Payment { state: PaymentState::Refunded, ..known.clone() };
         self.record_event(id, OrderEventKind::Refunded, Some(&refunded), attribution);
         self.keep_payment(id, refunded);
-        let now = self.now;
-        self.change_order(id, |order| order.ended_at = order.ended_at.map(|_| now));
         self.order_done(id)
-    }
-
-    /// Forgets up to `limit` ended orders whose retention window has passed, oldest first. It keeps those with a refund due.
-    pub(super) fn forget_orders(&mut self, limit: usize) {
-        for _ in 0..limit {
-            let over = self.orders.iter().filter(|order| !order.is_refund_due());
-            let over =
-                over.filter_map(|order| Some((order.ended_at?, order.created_seq, order.id, order.hold)));
-            match over.min() {
-                Some((at, _, id, hold)) if self.is_past_retention(at) => {
-                    self.orders.retain(|order| order.id != id);
-                    self.holds.retain(|known| known.id != hold);
-                }
-                _ => return,
-            }
-        }
     }
 }
 

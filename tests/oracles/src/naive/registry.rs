@@ -26,14 +26,7 @@ impl Naive {
 
     pub fn letter_views(&self, store: Option<&StoreId>) -> Vec<DeadLetterView> {
         let of_store = |known: &&DeadLetterView| store.is_none_or(|store| known.store == *store);
-        // Before model version 7, a letter's time in UTC follows the current offset.
-        let shown = |known: &DeadLetterView| match self.model_version {
-            ..7 => {
-                DeadLetterView { at_utc: known.at.to_utc(self.utc_offset_ms.unwrap_or(0)), ..known.clone() }
-            }
-            _ => known.clone(),
-        };
-        self.letters.iter().filter(of_store).map(shown).collect()
+        self.letters.iter().filter(of_store).cloned().collect()
     }
 
     pub(super) fn act_on_api_key(&mut self, name: &Actor, action: &ApiKeyAction) -> Decision {
@@ -150,7 +143,7 @@ impl Naive {
         self.letters.iter_mut().find(|known| known.letter == id).expect("it was looked up")
     }
 
-    pub(super) fn keep_letter(&mut self, letter: DeadLetterView) -> Decision {
+    fn keep_letter(&mut self, letter: DeadLetterView) -> Decision {
         let bytes = |letter: &DeadLetterView| letter.body.as_bytes().len() as u64;
         let limit_bytes = self.config.max_dead_letter_bytes;
         if bytes(&letter) > limit_bytes {
@@ -158,11 +151,7 @@ impl Naive {
         }
         let (limit, cap_bytes) = (self.config.max_dead_letters, self.config.dead_letter_cap_bytes);
         let id = letter.letter;
-        // From version 10 on, notices have the limits to themselves. Only they have a JSON body here.
-        let room =
-            |letter: &DeadLetterView| self.model_version >= 10 && letter.body.as_bytes().starts_with(b"{");
-        let after =
-            Vec::from_iter(self.letters.iter().filter(|it| room(it) == room(&letter)).chain([&letter]));
+        let after = Vec::from_iter(self.letters.iter().chain([&letter]));
         let total: u64 = after.iter().map(|letter| bytes(letter) + LETTER_BYTES).sum();
         if after.len() as u64 > limit || total > cap_bytes {
             return Err(Refusal::DeadLettersFull { limit, cap_bytes });

@@ -5,8 +5,8 @@
 //! follow a trim of the archive, which drops nothing that is less than a minute old.
 
 use holdfast_model::{
-    ARCHIVE_VERSION, Applied, Command, ConfigChange, DeadLetterView, Entry, Inventory, Outcome, Owed, Reason,
-    Reply,
+    ARCHIVE_VERSION, Applied, Command, ConfigChange, DeadLetterView, Entry, Inventory, OrderView, Outcome,
+    Owed, Reply,
 };
 
 use super::Naive;
@@ -34,15 +34,14 @@ impl Replies {
         self.check_letters(state)
     }
 
-    /// A notice shows in no reply until the queue is full, so the queue itself is compared.
+    /// The reference model, after the entries so far.
+    pub const fn model(&self) -> &Naive {
+        &self.0
+    }
+
+    /// A notice shows in no reply, so the queue itself is compared.
     fn check_letters(&self, state: &Inventory) -> Result<(), String> {
-        let mut letters = state.dead_letters(None, None, None, usize::MAX).items;
-        for letter in &mut letters {
-            // The reference model states a notice's cause without the advice that follows it.
-            if let Some((cause, _)) = letter.reason.as_str().split_once(": ") {
-                letter.reason = Reason::new(cause).expect("a part of a reason");
-            }
-        }
+        let letters = state.dead_letters(None, None, None, usize::MAX).items;
         let expected = self.0.letter_views(None);
         if letters != expected {
             return Err(format!("dead letters {} instead of {}", describe(&letters), describe(&expected)));
@@ -72,25 +71,26 @@ fn to_naive(command: &mut Command) {
 /// `expected`.
 fn from_naive(expected: &mut Reply, actual: &Reply) {
     match (&mut expected.result, &actual.result) {
-        // The reference model has no refund idempotency keys, so copy them, and nothing else. The shelf oracle checks them.
-        (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual)))
-            if actual
-                .payments
-                .iter()
-                .any(|it| actual.refund_key(&Owed::Payment(it.id.clone())).is_some()) =>
-        {
-            let own = order.detail.take().unwrap_or_default();
-            let mut keyed = actual.detail.clone().unwrap_or_default();
-            (keyed.fulfillment, keyed.fulfillments, keyed.refunds, keyed.returns) =
-                (own.fulfillment, own.fulfillments, own.refunds, own.returns);
-            (keyed.created_at, keyed.paid_at, keyed.progress, keyed.backorders) =
-                (own.created_at, own.paid_at, own.progress, own.backorders);
-            keyed.tagged = own.tagged;
-            order.detail = Some(keyed);
-        }
+        (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual))) => copy_refund_keys(order, actual),
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
+            let receipt_notices = config.retention.receipt_notices;
             config.retention = actual.retention;
+            config.retention.receipt_notices = receipt_notices;
         }
         _ => {}
+    }
+}
+
+/// The reference model has no refund idempotency keys, so this copies them, and nothing else. The shelf oracle checks them.
+pub fn copy_refund_keys(order: &mut OrderView, actual: &OrderView) {
+    if actual.payments.iter().any(|it| actual.refund_key(&Owed::Payment(it.id.clone())).is_some()) {
+        let own = order.detail.take().unwrap_or_default();
+        let mut keyed = actual.detail.clone().unwrap_or_default();
+        (keyed.fulfillment, keyed.fulfillments, keyed.refunds, keyed.returns) =
+            (own.fulfillment, own.fulfillments, own.refunds, own.returns);
+        (keyed.created_at, keyed.paid_at, keyed.progress, keyed.backorders) =
+            (own.created_at, own.paid_at, own.progress, own.backorders);
+        keyed.tagged = own.tagged;
+        order.detail = Some(keyed);
     }
 }

@@ -1,8 +1,8 @@
 //! Rows, stored as lists of movements, and the commands that act on a single row.
 
 use holdfast_model::{
-    Cause, Command, CountBasis, CountTime, MAX_TOTAL, MovementKind, Outcome, Policy, Quantity, Record,
-    Refusal, RowDetail, RowKey, RowView, Seq,
+    Cause, Command, CountTime, MAX_TOTAL, MovementKind, Outcome, Policy, Record, Refusal, RowDetail, RowKey,
+    RowView, Seq,
 };
 
 use super::{Attribution, Decision, Naive, fits, key};
@@ -195,47 +195,6 @@ impl Naive {
             return Err(Refusal::VersionConflict { current_version });
         }
         Ok(())
-    }
-
-    pub(super) fn count(
-        &mut self,
-        row: &RowKey,
-        counted: i128,
-        as_of: Option<CountBasis>,
-        cause: Cause,
-        attribution: Attribution,
-    ) -> Decision {
-        let mut then = self.known(row)?.on_hand();
-        if let Some(CountBasis { seq, on_hand }) = as_of {
-            if seq > self.last_seq() {
-                return Err(Refusal::SeqAhead { last: self.last_seq() });
-            }
-            if u128::from(seq.0) + 1 < u128::from(self.ledger_start.0) {
-                return Err(Refusal::CursorCompacted { oldest: self.ledger_start });
-            }
-            let unknown = || Refusal::UnknownItem { rows: vec![row.clone()], omitted: 0 };
-            then = i128::from(on_hand.ok_or_else(unknown)?);
-        }
-        if !fits(counted) || !fits(then) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
-        }
-        self.unless_too_large(|naive| {
-            naive.book(row, MovementKind::Counted, counted - then, cause, &attribution);
-        })?;
-        Ok((self.row_outcome(row), None))
-    }
-
-    pub(super) fn fact(
-        &mut self,
-        kind: MovementKind,
-        row: &RowKey,
-        qty: Quantity,
-        cause: Cause,
-        attribution: Attribution,
-    ) -> Decision {
-        self.known(row)?;
-        self.unless_too_large(|naive| naive.book(row, kind, i128::from(qty.get()), cause, &attribution))?;
-        Ok((self.row_outcome(row), None))
     }
 
     pub(super) fn set_policy(&mut self, command: &Command, attribution: Attribution) -> Decision {

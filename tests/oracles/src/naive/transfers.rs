@@ -1,8 +1,8 @@
-//! The life cycle of transfers: ship, receive, close with a shortfall, cancel and forget.
+//! The life cycle of transfers: ship, receive, close with a shortfall, and cancel.
 
 use holdfast_model::{
-    Cause, ClusterTime, Command, Movement, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine,
-    TransferDetail, TransferId, TransferStatus, TransferView,
+    Cause, Command, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine, TransferDetail,
+    TransferId, TransferStatus, TransferView,
 };
 
 use super::rows::signed;
@@ -14,7 +14,6 @@ pub struct Transfer {
     pub at_once: bool,
     created_seq: Seq,
     last_seq: Seq,
-    pub ended_at: Option<ClusterTime>,
 }
 
 impl Transfer {
@@ -35,7 +34,7 @@ impl Transfer {
 impl Naive {
     pub fn transfer_view(&self, id: TransferId) -> Option<TransferView> {
         let Transfer { mut view, last_seq, .. } = self.find_transfer(id).ok()?;
-        view.detail.tagged.version = (self.model_version >= 9).then_some(last_seq.0);
+        view.detail.tagged.version = Some(last_seq.0);
         Some(view)
     }
 
@@ -63,26 +62,12 @@ impl Naive {
         arriving.map(|transfer| i128::from(transfer.view.in_transit())).sum()
     }
 
-    /// The destination of the transfer that `movement` changes, if that or another one to there with its reference has had a receipt.
-    /// Model version 9 then pairs those receipts anew.
-    pub(super) fn row_with_reopened_receipts(&self, movement: &Movement) -> Option<RowKey> {
-        let Cause::Transfer { transfer } = movement.cause else { return None };
-        let changed = self.find_transfer(transfer).ok()?;
-        let (row, reference) = (changed.destination_row(), &changed.view.detail.tagged.reference);
-        let is_related = |other: &&Transfer| {
-            let shares_reference = reference.is_some() && other.view.detail.tagged.reference == *reference;
-            other.view.transfer == transfer || (shares_reference && other.destination_row() == row)
-        };
-        self.transfers.iter().filter(is_related).any(|it| !it.at_once && it.view.received > 0).then_some(row)
-    }
-
     pub(super) fn ship(&mut self, command: &Command, attribution: Attribution) -> Decision {
         let Command::Transfer { transfer: id, item, from, to, qty, at_once, .. } = command else {
             unreachable!("called only for `Transfer`")
         };
         let mut detail = TransferDetail::default();
-        detail.tagged.reference =
-            attribution.reference.clone().filter(|_| self.model_version >= if *at_once { 9 } else { 8 });
+        detail.tagged.reference.clone_from(&attribution.reference);
         let view = TransferView {
             transfer: *id,
             status: TransferStatus::Shipped,
@@ -96,7 +81,7 @@ impl Naive {
             detail,
         };
         let (created_seq, last_seq) = (Seq(0), Seq(0));
-        let new = Transfer { view, at_once: *at_once, created_seq, last_seq, ended_at: None };
+        let new = Transfer { view, at_once: *at_once, created_seq, last_seq };
         if let Ok(known) = self.find_transfer(*id) {
             let content = |transfer: &Transfer| {
                 (transfer.source_row(), transfer.destination_row(), transfer.view.qty, transfer.at_once)
@@ -181,7 +166,7 @@ impl Naive {
     ) {
         let id = transfer.view.transfer;
         self.book(row, kind, i128::from(qty), Cause::Transfer { transfer: id }, attribution);
-        let (now, last_seq) = (self.now, self.last_seq());
+        let last_seq = self.last_seq();
         self.change_transfer(id, |transfer| {
             change(&mut transfer.view);
             transfer.last_seq = last_seq;
@@ -189,7 +174,6 @@ impl Naive {
                 let is_back = transfer.view.returned > 0;
                 transfer.view.status =
                     if is_back { TransferStatus::Cancelled } else { TransferStatus::Received };
-                transfer.ended_at = Some(now);
             }
         });
         self.add_incoming();
@@ -262,20 +246,5 @@ impl Naive {
             });
         })?;
         Ok((self.transfer_outcome(id), None))
-    }
-
-    /// Forgets up to `limit` ended transfers whose retention window has passed, oldest first.
-    pub(super) fn forget_transfers(&mut self, limit: usize) {
-        for _ in 0..limit {
-            let ended = self.transfers.iter().filter_map(|transfer| {
-                Some((transfer.ended_at?, transfer.created_seq, transfer.view.transfer))
-            });
-            match ended.min() {
-                Some((at, _, id)) if self.is_past_retention(at) => {
-                    self.transfers.retain(|transfer| transfer.view.transfer != id);
-                }
-                _ => return,
-            }
-        }
     }
 }

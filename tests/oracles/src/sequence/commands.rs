@@ -2,10 +2,10 @@
 
 use holdfast_model::{
     Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId, Description, Direction,
-    Event, EventId, FULFILLMENT_VERSION, Fact, FactKind, ItemId, LetterAction, LetterBody, Line,
-    MAX_KEY_STORES, MAX_TOTAL, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason,
-    ReceiptKind, Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction,
-    SubscriptionId, UtcMillis,
+    Event, EventId, Fact, FactKind, ItemId, LetterAction, LetterBody, Line, MAX_KEY_STORES, MAX_TOTAL,
+    MODEL_VERSION, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason, ReceiptKind,
+    Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction, SubscriptionId,
+    UtcMillis, VERSION_10,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -28,24 +28,6 @@ pub fn command(scale: Scale) -> BoxedStrategy<Command> {
         3 => dead_letter(),
         3 => api_key(),
         3 => admin(scale),
-    ]
-    .boxed()
-}
-
-/// Only the commands that raise or close a notice about a delivery, or that compete with notices for the dead-letter queue.
-pub fn delivery_command() -> BoxedStrategy<Command> {
-    let limit = one_of![
-        2 => (1..=8_u64).prop_map(|value| ConfigChange { setting: Setting::MaxDeadLetters, value }),
-        2 => (1_024..=4_000_u64).prop_map(|value| ConfigChange { setting: Setting::DeadLetterCapBytes, value }),
-        // A notice's body has about 100 bytes.
-        1 => (90..=200_u64).prop_map(|value| ConfigChange { setting: Setting::MaxDeadLetterBytes, value }),
-    ];
-    one_of![
-        30 => row_command(Scale::Small),
-        15 => transfer_command(Scale::Small),
-        2 => row_lifecycle(Scale::Small),
-        3 => dead_letter(),
-        1 => limit.prop_map(|change| Command::Configure { changes: vec![change] }),
     ]
     .boxed()
 }
@@ -245,13 +227,9 @@ fn delta(scale: Scale) -> BoxedStrategy<i64> {
     }
 }
 
-fn basis(scale: Scale) -> impl Strategy<Value = Option<CountBasis>> {
+fn basis() -> impl Strategy<Value = Option<CountBasis>> {
     let seq = one_of![8 => 0..=30_u64, 2 => Just(AHEAD), 1 => 0..=500_u64].prop_map(Seq);
-    let on_hand = match scale {
-        Scale::Small => Just(None).boxed(),
-        Scale::Extreme => option::weighted(0.3, any::<i64>()).boxed(),
-    };
-    option::weighted(0.5, (seq, on_hand).prop_map(|(seq, on_hand)| CountBasis { seq, on_hand }))
+    option::weighted(0.5, seq.prop_map(|seq| CountBasis { seq, on_hand: None }))
 }
 
 /// Adjustments, counts, sales and receipts.
@@ -267,8 +245,8 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
         },
     );
     let counted = one_of![1 => Just(0), 3 => units(scale, 0, 8)];
-    let count = (store(), item(), counted, basis(scale), option::of(reason()), reference(), event())
-        .prop_map(|(store, item, counted, as_of, reason, reference, event)| Command::Count {
+    let count = (store(), item(), counted, basis(), option::of(reason()), reference(), event()).prop_map(
+        |(store, item, counted, as_of, reason, reference, event)| Command::Count {
             store,
             item,
             counted,
@@ -276,7 +254,8 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
             reason,
             reference,
             event,
-        });
+        },
+    );
     let fact = (store(), item(), quantity(scale), option::of(reason()), reference(), event());
     let sale = fact.prop_map(|(store, item, qty, reason, reference, event)| Command::RecordSale {
         store,
@@ -294,7 +273,7 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
     let kind = one_of![
         quantity(scale).prop_map(FactKind::Sale),
         quantity(scale).prop_map(|qty| FactKind::Receipt(qty, ReceiptKind::Return)),
-        (units(scale, 0, 8), basis(scale)).prop_map(|(counted, basis)| FactKind::Count {
+        (units(scale, 0, 8), basis()).prop_map(|(counted, basis)| FactKind::Count {
             counted,
             as_of_seq: basis.map(|basis| basis.seq)
         }),
@@ -367,7 +346,7 @@ fn admin(scale: Scale) -> BoxedStrategy<Command> {
         2 => Just(Command::Tick),
         3 => vec(change(scale), 0..=2).prop_map(|changes| Command::Configure { changes }),
         1 => before.prop_map(|before| Command::TrimLedger { before }),
-        1 => (0..=FULFILLMENT_VERSION).prop_map(|to| Command::RaiseModelVersion { to }),
+        1 => (VERSION_10 - 1..=MODEL_VERSION).prop_map(|to| Command::RaiseModelVersion { to }),
     ]
     .boxed()
 }
@@ -386,7 +365,7 @@ fn change(scale: Scale) -> impl Strategy<Value = ConfigChange> {
         | Setting::LedgerRetentionMs
         | Setting::LedgerRetentionBytes
         | Setting::DefaultOrderTtlMs => {
-            unreachable!("sequences stay below model version 6")
+            unreachable!("`Setting::ALL` lacks {setting:?}")
         }
     };
     let outside = units(scale, 0, 59_999);

@@ -1,8 +1,8 @@
 //! Generates long random command sequences with many conflicts: they use few rows, few ids, small limits and jumps in time.
 //!
 //! The strategies generate drafts with relative references, such as "the latest hold" or "the row's current version", which shrink
-//! well. [`Writer`] resolves them against the current state, as a client and a leader would. A sequence raises the model version to
-//! at most 5. Tests and the simulation also run sequences on a state that is at a later version already.
+//! well. [`Writer`] resolves them against the current state, as a client and a leader would. A sequence starts at model version 10
+//! or the newest, and may raise the version on its way.
 
 /// Like `prop_oneof!`, but compiled once for each type of value instead of once for each use.
 macro_rules! one_of {
@@ -21,7 +21,7 @@ mod writer;
 use holdfast_model::{Actor, Command, HoldId, ItemId, OrderId, RowKey, StoreId, TransferId};
 use uuid::Uuid;
 
-pub use steps::{Scale, delivery_steps, steps};
+pub use steps::{Scale, steps};
 pub use writer::Writer;
 
 /// A template for one log entry, whose relative ids and times are resolved against the state later.
@@ -63,7 +63,7 @@ pub enum KeyDraft {
     Number(u8),
 }
 
-/// The names of the stores that sequences use. The last needs model version 4.
+/// The names of the stores that sequences use.
 pub const STORES: [&str; 3] = ["S1", "S2", "Köln Süd/3"];
 /// The names of the items that sequences use.
 pub const ITEMS: [&str; 2] = ["A", "B"];

@@ -1,12 +1,12 @@
 //! Proptest strategies for steps: the number of requests per entry, the passage of time, and retries.
 
-use holdfast_model::{Actor, Command, ConfigChange, FULFILLMENT_VERSION, ItemId, Setting, StoreId};
+use holdfast_model::{Actor, Command, ConfigChange, ItemId, MODEL_VERSION, Setting, StoreId, VERSION_10};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::commands::{command, delivery_command};
+use super::commands::command;
 use super::{ChangedField, Draft, ITEMS, KeyDraft, STORES, Step};
 
 /// The magnitude of the numbers in a sequence.
@@ -18,26 +18,9 @@ pub enum Scale {
     Extreme,
 }
 
-/// Up to `most` steps, after a first step that sets small limits and creates all rows but one.
+/// Up to `most` steps, after a first step that sets the model version and small limits, and creates all rows but one.
 pub fn steps(scale: Scale, most: usize) -> impl Strategy<Value = Vec<Step>> {
-    after_setup(setup_step(), step(scale, command(scale)), most)
-}
-
-/// Like [`steps`], for the notices of model version 9. The limits start at their defaults, because the small ones admit no notice.
-pub fn delivery_steps(most: usize) -> impl Strategy<Value = Vec<Step>> {
-    let setup = setup_step().prop_map(|mut step| {
-        step.drafts.retain(|draft| matches!(draft, Draft::New { command: Command::CreateSku { .. }, .. }));
-        step
-    });
-    after_setup(setup, step(Scale::Small, delivery_command()), most)
-}
-
-fn after_setup(
-    setup: impl Strategy<Value = Step>,
-    step: impl Strategy<Value = Step>,
-    most: usize,
-) -> impl Strategy<Value = Vec<Step>> {
-    (setup, vec(step, 1..=most)).prop_map(|(first, rest)| {
+    (setup_step(), vec(step(scale), 1..=most)).prop_map(|(first, rest)| {
         let mut steps = vec![first];
         steps.extend(rest);
         steps
@@ -48,7 +31,7 @@ fn setup_step() -> impl Strategy<Value = Step> {
     let expiries = one_of![3 => Just(1_u64), 1 => 2..=3_u64];
     let limits = (expiries, 2..=6_u64, 4..=40_u64, 60..=75_u64);
     let openings = vec(0..=12_u64, STORES.len() * ITEMS.len() - 1);
-    (limits, openings, prop::bool::weighted(0.6)).prop_map(|(limits, openings, is_new_cluster)| {
+    (limits, openings, VERSION_10..=MODEL_VERSION).prop_map(|(limits, openings, version)| {
         let (expiries, lines, records, seconds) = limits;
         let window = seconds * 1000;
         let set = |setting, value| ConfigChange { setting, value };
@@ -66,8 +49,7 @@ fn setup_step() -> impl Strategy<Value = Step> {
             set(Setting::EndedWindowMs, window),
             set(Setting::EventWindowMs, window),
         ];
-        let mut commands = vec![Command::Configure { changes }];
-        commands.extend(is_new_cluster.then_some(Command::RaiseModelVersion { to: FULFILLMENT_VERSION }));
+        let mut commands = vec![Command::RaiseModelVersion { to: version }, Command::Configure { changes }];
         let rows = STORES.iter().flat_map(|store| ITEMS.iter().map(move |item| (store, item)));
         commands.extend(rows.zip(openings).map(|((store, item), opening)| Command::CreateSku {
             store: StoreId::new(store).expect("a store"),
@@ -79,17 +61,14 @@ fn setup_step() -> impl Strategy<Value = Step> {
     })
 }
 
-fn step(scale: Scale, command: BoxedStrategy<Command>) -> impl Strategy<Value = Step> {
+fn step(scale: Scale) -> impl Strategy<Value = Step> {
     let offset = match scale {
         Scale::Small => (-100_000..100_000_i64).boxed(),
         Scale::Extreme => any::<i64>().boxed(),
     };
     let offset = one_of![9 => Just(None), 1 => offset.prop_map(Some)];
-    (passes(scale), offset, vec(draft(command), 0..=4)).prop_map(|(passes_ms, utc_offset_ms, drafts)| Step {
-        passes_ms,
-        utc_offset_ms,
-        drafts,
-    })
+    (passes(scale), offset, vec(draft(command(scale)), 0..=4))
+        .prop_map(|(passes_ms, utc_offset_ms, drafts)| Step { passes_ms, utc_offset_ms, drafts })
 }
 
 /// The time between two entries. With `Scale::Small` it is whole seconds, so that entries land exactly on hold deadlines.

@@ -198,16 +198,16 @@ impl Writer {
     }
 }
 
-/// Gives some payments, confirms and settings the options of model version 10. The request's `number` chooses them, so that shrinking works.
+/// Gives some payments, confirms and settings their options. The request's `number` chooses them, so that shrinking works.
 fn with_checks(command: Command, inventory: &Inventory, number: usize) -> Command {
     let order = match command {
-        _ if inventory.model_version() < VERSION_10 => return command,
         Command::Order { order, action: OrderAction::Pay { .. } } => inventory.order(order),
         Command::Confirm { .. } => None,
         Command::Configure { .. } => {
-            return command.with_tagged(|options| {
-                options.receipt_notices = [Some(false), Some(true), None][number % 3];
-            });
+            // The reference model raises no receipt notices, which version 10 does while they are on.
+            let is_on = !number.is_multiple_of(3) && inventory.model_version() > VERSION_10;
+            return command
+                .with_tagged(|options| options.receipt_notices = (number % 3 != 2).then_some(is_on));
         }
         _ => return command,
     };
@@ -312,13 +312,7 @@ fn look_up(command: &mut Command, state: &CurrentState<'_>) {
             let now = inventory.row(store, item).map_or(0, |row| row.version);
             *version = version.saturating_add(now);
         }
-        Command::Count { store, item, as_of: Some(CountBasis { seq, on_hand }), .. } => {
-            *seq = counted_back(*seq, last);
-            let is_of_row = |movement: &&Movement| movement.store == *store && movement.item == *item;
-            let then =
-                state.ledger.iter().filter(is_of_row).take_while(|movement| movement.seq <= *seq).last();
-            *on_hand = on_hand.or(then.map(Movement::on_hand));
-        }
+        Command::Count { as_of: Some(CountBasis { seq, .. }), .. } => *seq = counted_back(*seq, last),
         Command::Fact(fact) => {
             if let FactKind::Count { as_of_seq: Some(seq), .. } = &mut fact.kind {
                 *seq = counted_back(*seq, last);
@@ -382,7 +376,6 @@ fn as_sent(command: &Command, is_generated: bool) -> Command {
         Command::Order { order: id, action: OrderAction::Place { hold: of, .. } } if is_generated => {
             (*id, *of) = (order(0), hold(0));
         }
-        Command::Count { as_of: Some(basis), .. } => basis.on_hand = None,
         Command::Fact(fact) => return fact.clone().into_command(),
         _ => {}
     }

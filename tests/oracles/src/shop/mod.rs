@@ -19,8 +19,7 @@
 //! - Documents: Open, picked and waiting units match. If no reporter has told everything, the untold units stay open.
 //! - Money: Buyers get what they are owed, once, although all orders use the same payment and refund ids. No payment gives back more
 //!   than it brought, or anything after its chargeback. No refund is due for goods that have left until a person releases it.
-//! - Notices: An ordinary day raises none, except about a deposit whose order is never paid, a delivery without a number beside an
-//!   announced one of the same item, or a delivery of an item that staff have found. One about a count's surplus closes once the shelf's reports are in.
+//! - Notices: An ordinary day raises none, except about a deposit whose order is never paid.
 //!
 //! The shop avoids what no reader of the reports could decide:
 //!

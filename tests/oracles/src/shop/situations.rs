@@ -260,7 +260,7 @@ pub const MONEY: Required = &[
         &["Refund applied"],
     ),
     (&["Placed", "Committed", "Paid"], &["CancelChargedBack applied"]),
-    (&["Paid"], &["CancelUnpriced applied", "amount recorded afterwards", "compared with version 7"]),
+    (&["Paid"], &["CancelUnpriced applied", "amount recorded afterwards"]),
     (&["Cancelled"], &["rest of a payment sent"]),
     (
         &[""],

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_model::{DeadLetterView, History, HoldView, ItemId, OrderView, StoreId, TransferView};
+use holdfast_model::{History, HoldView, ItemId, OrderView, StoreId, TransferView};
 
 use super::requests::{BLOCK, MERGED_ITEM, ORDER, ORDER_HOLD, item_id, store_id, transfer_id};
-use super::story::{Act, DESTINATION, Figure, Figures, Label, SHELVES, Shelf, Story, TRANSFERS};
+use super::story::{Act, Figure, Figures, Label, SHELVES, Shelf, Story, TRANSFERS};
 use crate::commands::parsed;
 
 /// The documents, without what records their arrival: sequence numbers, versions, commit times and the order of lists.
@@ -37,26 +37,9 @@ fn unmerge(item: &mut ItemId) {
     }
 }
 
-/// Whether the story gives reason to doubt a receipt at the destination.
-fn is_justified(notice: &DeadLetterView, story: &Story) -> bool {
-    let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
-    let is_transferred =
-        [item_id(Label::Item(DESTINATION.1)).as_str(), MERGED_ITEM].map(|it| body["itemId"] == it);
-    notice.store == store_id(DESTINATION.0)
-        && match body["notice"].as_str() {
-            Some("possible_double_receipt") => {
-                is_transferred.contains(&true) && story.has_ambiguous_receipts()
-            }
-            Some("counted_before_receipt") => story.has_count_before_receipt(),
-            _ => false,
-        }
-}
-
 impl Books {
     pub fn read(state: &History<'_>, story: &Story) -> Self {
-        let letters = state.dead_letters(None, None, None, usize::MAX).items;
-        let notices = letters.iter().filter(|it| !is_justified(it, story)).count() as u64;
-        let mut books = Self { notices, ..Self::default() };
+        let mut books = Self { notices: state.stats().dead_letters, ..Self::default() };
         for shelf in SHELVES {
             let item = if story.has_merge() && shelf.1 == 0 {
                 parsed(MERGED_ITEM)

@@ -2,7 +2,7 @@
 //!
 //! `author` draws a short true story in two simulated stores, and keeps the figures of their shelves and documents without any of
 //! Holdfast's rules. `network` delivers its reports in every order. Each must end with the true figures, the same documents as the
-//! true order, a clean audit and no open notice, except about goods that a receipt may have booked a second time.
+//! true order, a clean audit and no open notice.
 
 mod author;
 mod books;

@@ -9,7 +9,7 @@ use super::books::Books;
 use super::requests::{self, item_id, occurred_ms, store_id};
 use super::story::{Act, Label, SHELVES, Story};
 use crate::commands::keyless;
-use crate::leader::{Leader, MIDNIGHT_MS};
+use crate::leader::{Leader, MIDNIGHT_MS, start_at};
 
 /// An entry whose look-ups are done.
 struct Proposal {
@@ -23,7 +23,6 @@ pub struct Network<'a> {
     /// The reports of each entry so far.
     pub entries: Vec<Vec<usize>>,
     story: &'a Story,
-    version: u32,
     leader: Leader,
     now_ms: i64,
     catalogs_put: usize,
@@ -34,8 +33,7 @@ pub struct Network<'a> {
 
 impl<'a> Network<'a> {
     pub fn new(story: &'a Story, version: u32, seed: u64) -> Self {
-        let (mut leader, mut commands) =
-            (Leader::new(seed), vec![Command::RaiseModelVersion { to: version }]);
+        let (mut leader, mut commands) = (Leader::new(seed), start_at(version));
         let opening = story.opening.cast_unsigned();
         commands.extend(SHELVES.map(|(store, item)| Command::CreateSku {
             store: store_id(store),
@@ -48,17 +46,7 @@ impl<'a> Network<'a> {
             leader.archive_at_once();
         }
         let (entries, queue, refused, notices) = Default::default();
-        Self {
-            entries,
-            story,
-            version,
-            leader,
-            now_ms: MIDNIGHT_MS,
-            catalogs_put: 1,
-            queue,
-            refused,
-            notices,
-        }
+        Self { entries, story, leader, now_ms: MIDNIGHT_MS, catalogs_put: 1, queue, refused, notices }
     }
 
     pub fn deliver(&mut self, arrival: &[usize]) -> Result<Books, String> {
@@ -116,8 +104,7 @@ impl<'a> Network<'a> {
     }
 
     fn propose(&self, reports: Vec<usize>) -> Proposal {
-        let commands =
-            reports.iter().map(|&report| requests::of_act(report, &self.story.acts[report], self.version));
+        let commands = reports.iter().map(|&report| requests::of_act(report, &self.story.acts[report]));
         Proposal { requests: self.with_lookups(commands.collect()), reports, prepared_at: self.entries.len() }
     }
 

@@ -4,7 +4,7 @@ use holdfast_model::{
     Action, CatalogItem, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind,
     FulfillmentMode, Goods, HoldId, IfShort, ItemId, ItemRef, LetterAction, LetterBody, Line, Merge,
     Occurred, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Reference, StoreEvent,
-    StoreEventKind, StoreId, TransferId, UtcMillis, VERSION_10, notice_id,
+    StoreEventKind, StoreId, TransferId, UtcMillis, notice_id,
 };
 use uuid::Uuid;
 
@@ -69,7 +69,7 @@ pub fn notice(report: usize, store: usize) -> Command {
     }
 }
 
-pub fn of_act(report: usize, act: &Act, version: u32) -> Command {
+pub fn of_act(report: usize, act: &Act) -> Command {
     let event_id = |report: usize| parsed(report.to_string().as_str());
     let event = Event { id: event_id(report), occurred_at: UtcMillis(occurred_ms(report)) };
     let (mut options, on_order) =
@@ -86,7 +86,7 @@ pub fn of_act(report: usize, act: &Act, version: u32) -> Command {
         Act::Pay { is_dated } => {
             options.occurred_at = is_dated.then_some(event.occurred_at);
             // A mistake that is yet to be voided can make the goods seem gone, and a refund would depend on the order of arrival.
-            options.tagged.if_short = (version >= VERSION_10).then_some(IfShort::Accept);
+            options.tagged.if_short = Some(IfShort::Accept);
             let (payment, outcome) = (parsed("card"), PaymentOutcome::Succeeded);
             on_order(OrderAction::Pay { payment, outcome, amount: None, reacquire: false })
                 .with_options(options)

@@ -177,35 +177,6 @@ impl Story {
         self.acts.iter().any(|act| matches!(act, Act::Merge))
     }
 
-    /// Whether the till books goods under a number that nobody had announced, and they may be those of another receipt: one of staff, or
-    /// one under the same number.
-    pub fn has_ambiguous_receipts(&self) -> bool {
-        let mut is_announced = [false; TRANSFERS];
-        let mut has_unannounced = false;
-        let mut has_staff_receipt = false;
-        let mut till_receipts = [0; TRANSFERS];
-        for act in &self.acts {
-            match *act {
-                Act::Ship { transfer, .. } => is_announced[transfer] = true,
-                Act::Move { flow: Flow::Receipt { transfer, by_reference }, .. } => {
-                    has_unannounced |= by_reference && !is_announced[transfer];
-                    has_staff_receipt |= !by_reference;
-                    till_receipts[transfer] += usize::from(by_reference);
-                }
-                _ => {}
-            }
-        }
-        has_unannounced && (has_staff_receipt || till_receipts.iter().any(|&receipts| receipts > 1))
-    }
-
-    /// Whether a shelf of the destination is counted before a receipt. A count that finds a surplus may have included those goods.
-    pub fn has_count_before_receipt(&self) -> bool {
-        let is_count =
-            |act: &&Act| matches!(act, Act::Count { shelf: (store, _), .. } if *store == DESTINATION.0);
-        let mut later = self.acts.iter().skip_while(|act| !is_count(act));
-        later.any(|act| matches!(act, Act::Move { flow: Flow::Receipt { .. }, .. }))
-    }
-
     pub fn kind_of(&self, act: &Act) -> &'static str {
         match act {
             Act::Place { is_deferred: true, .. } => "deferred order",

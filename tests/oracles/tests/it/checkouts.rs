@@ -8,6 +8,8 @@ use holdfast_model::{
 };
 use holdfast_oracles::commands::{Kind, Rules, Run};
 
+use crate::commands::recordings;
+
 const SEEDS: u64 = 800;
 
 const OUTCOMES: [&str; 20] = [
@@ -36,13 +38,11 @@ const OUTCOMES: [&str; 20] = [
 #[test]
 fn many_seeds_reach_every_outcome_of_checkout_and_payment() {
     let mut reached: BTreeMap<String, usize> = BTreeMap::new();
+    let released = recordings(VERSION_9);
     for seed in 0..SEEDS {
-        let rules = if seed % 4 == 0 {
-            Rules { is_raised: true, ..Rules::at(VERSION_9) }
-        } else {
-            Rules::at(MODEL_VERSION)
-        };
-        let mut run = Run::new(seed, rules);
+        let history =
+            released.get(seed as usize / 4).filter(|_| seed % 4 == 0).map_or(&[][..], |it| &it.entries);
+        let mut run = Run::after(history, !seed, Rules::at(MODEL_VERSION));
         assert_eq!(run.play(), Ok(()), "seed {seed}");
         let (mut state, mut ledger) = (Inventory::new(), Vec::new());
         for (entry, replies) in run.log {

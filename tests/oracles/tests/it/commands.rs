@@ -1,20 +1,17 @@
-//! Runs the generator of every command, and checks that it is complete and finds the faults of release 0.3 by itself.
+//! Runs the generator of every command, and checks that it is complete and finds planted bugs by itself.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_model::{
     Action, Cause, Command, EnrolmentAction, FactKind, FulfillmentMode, Goods, Inventory, ItemRef,
-    MODEL_VERSION, Movement, Occurred, Origin, PaymentOutcome, ReceiptKind, Request, SHOP_FLOOR_VERSION,
-    STRANDED_UNITS, Setting, SignalBasis, Source, StocktakeAction, StocktakeScope, StoreEventKind, Uncounted,
+    MODEL_VERSION, Movement, Occurred, Origin, PaymentOutcome, ReceiptKind, Request, Setting, SignalBasis,
+    Source, StocktakeAction, StocktakeScope, StoreEventKind, Uncounted, VERSION_10,
 };
-use holdfast_oracles::commands::{Kind, Rules, Run, search};
+use holdfast_oracles::commands::{Kind, Recording, Rules, Run, search};
 use serde::de::{DeserializeOwned, Deserializer, Error, Visitor, value};
 use serde_json::{Value, json};
 
 const SEEDS: u64 = 1000;
-/// A search for a known fault gives up after this many seeds.
-const SEARCHED_SEEDS: u64 = 20_000;
-const RELEASE_0_3: Rules = Rules { has_admission: false, ..Rules::at(SHOP_FLOOR_VERSION) };
 
 #[test]
 fn every_kind_of_command_is_accepted_and_every_check_passes() {
@@ -24,10 +21,19 @@ fn every_kind_of_command_is_accepted_and_every_check_passes() {
 }
 
 #[test]
-fn every_check_passes_at_older_model_versions_and_after_a_raise() {
-    let rules = |seed| Rules { is_raised: true, ..Rules::at(1 + seed as u32 % MODEL_VERSION) };
-    let summary = search(0..SEEDS / 10, 2, rules);
-    assert!(summary.failures.is_empty(), "{summary}");
+fn every_check_passes_after_an_upgrade_from_each_model_version() {
+    for version in 1..VERSION_10 {
+        for recording in recordings(version).iter().take(12) {
+            let rules = Rules { is_raised: true, ..Rules::at(VERSION_10) };
+            let played = Run::after(&recording.entries, !recording.seed, rules).play();
+            assert_eq!(played, Ok(()), "version {version}, seed {}", recording.seed);
+        }
+    }
+}
+
+pub fn recordings(version: u32) -> Vec<Recording> {
+    let path = format!("{}/../fixtures/histories/version-{version}.lz4", env!("CARGO_MANIFEST_DIR"));
+    Recording::decode_all(&std::fs::read(path).unwrap()).unwrap()
 }
 
 #[test]
@@ -36,49 +42,41 @@ fn the_log_is_determined_by_the_seed() {
     assert!(logs[0] == logs[1] && logs[0] != logs[2]);
 }
 
-/// Only model versions 1 and 2 log a late count as `Command::Count`.
 fn played(seed: u64) -> Run {
-    let mut run = Run::new(seed, Rules::at(if seed.is_multiple_of(10) { 2 } else { MODEL_VERSION }));
+    let mut run = Run::new(seed, Rules::at(MODEL_VERSION));
     assert_eq!(run.play(), Ok(()), "seed {seed}");
     run
-}
-
-/// The runs that end with a failure of `kind`.
-fn failing(rules: Rules, kind: &str) -> impl Iterator<Item = Run> {
-    (0..SEARCHED_SEEDS).filter_map(move |seed| {
-        let mut run = Run::new(seed, rules);
-        let failure = run.play().err().filter(|failure| failure.kind.contains(kind))?;
-        println!("seed {seed}: {failure}");
-        Some(run)
-    })
-}
-
-#[test]
-fn units_on_a_removed_row_are_found_at_version_7_and_repaired_by_a_raise() {
-    let mut run =
-        failing(RELEASE_0_3, &format!("invariant {STRANDED_UNITS}")).next().expect("a seed finds the fault");
-    (run.rules.has_admission, run.checker.expects_stranded_units) = (true, true);
-    (0..50).for_each(|_| run.step().unwrap());
-    run.raise().unwrap();
-    (0..50).for_each(|_| run.step().unwrap());
 }
 
 #[cfg(feature = "planted-bugs")]
 mod planted {
     use holdfast_model::planted::{Bug, plant};
 
-    use super::{RELEASE_0_3, failing};
+    use super::{MODEL_VERSION, Rules, Run};
+
+    /// A search for a planted bug gives up after this many seeds.
+    const SEARCHED_SEEDS: u64 = 20_000;
+
+    /// The runs that end with a failure of `kind`.
+    fn failing(kind: &str) -> impl Iterator<Item = Run> {
+        (0..SEARCHED_SEEDS).filter_map(move |seed| {
+            let mut run = Run::new(seed, Rules::at(MODEL_VERSION));
+            let failure = run.play().err().filter(|failure| failure.kind.contains(kind))?;
+            println!("seed {seed}: {failure}");
+            Some(run)
+        })
+    }
 
     #[test]
     fn a_time_beyond_the_year_9999_is_found() {
         plant(Some(Bug::TimeBeyondYear9999));
-        assert!(failing(RELEASE_0_3, "a time is not RFC 3339").next().is_some());
+        assert!(failing("a time is not RFC 3339").next().is_some());
     }
 
     #[test]
     fn an_audit_that_expects_a_refund_of_the_final_payment_is_found() {
         plant(Some(Bug::AuditExpectsFinalRefund));
-        let run = failing(RELEASE_0_3, "does not match its payments").next().expect("a seed finds the bug");
+        let run = failing("does not match its payments").next().expect("a seed finds the bug");
         plant(None);
         assert_eq!(run.state.freeze().audit().violations, []);
     }
@@ -100,7 +98,8 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
                 }
             }
         }
-        if never_drawn(&seen).is_empty() {
+        // The leader logs a count with either field as a `Command::Fact`.
+        if never_drawn(&seen) == ["Count.as_of", "Count.event"] {
             return;
         }
     }

@@ -1,4 +1,4 @@
-//! Runs the sequences that mix the commands of all model versions, and checks their coverage.
+//! Runs the sequences that mix all commands, and checks their coverage.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use holdfast_oracles::mixed::play;
 
 const SEEDS: u64 = 140;
 
-/// The errors added in model versions 5 and 7 that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
+/// The errors that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
 /// the others.
 const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
     UnknownRefund RefundExceedsPayment BatchAborted OutOfScope StockBlocked WriteOffBelowZero HoldChanged OpenQtyChanged \

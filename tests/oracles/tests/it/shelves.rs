@@ -2,7 +2,7 @@
 //!
 //! `HOLDFAST_SHELF_SEEDS` sets the number of days, which the tests share. `HOLDFAST_SHELF_TRACE` replays one seed with a trace.
 
-use holdfast_model::{MODEL_VERSION, VERSION_8, VERSION_9};
+use holdfast_model::{MODEL_VERSION, VERSION_10};
 use holdfast_oracles::shop::harness::{Findings, run, trace};
 use holdfast_oracles::shop::situations::Situations;
 use holdfast_oracles::shop::traffic::Day;
@@ -91,19 +91,8 @@ fn buyers_get_what_they_are_owed_after_any_operation_in_any_order_state() {
 }
 
 #[test]
-fn model_version_8_books_an_act_once_for_each_reporter() {
-    let violations = run(Day::REPORTERS, 1..=50, VERSION_8).violations;
-    println!("50 days at model version 8: {} wrong", violations.len());
-    for symptom in ["other units are open", "other units in transit", "is booked as"] {
-        assert!(violations.iter().any(|it| it.contains(symptom)), "{symptom}: {violations:#?}");
+fn a_cluster_that_is_held_at_model_version_10_matches_the_shop() {
+    for day in [Day::ONLINE, Day::MISTAKES, Day::REPORTERS, Day::ORDINARY] {
+        assert_eq!(run(day, 1..=share(1), VERSION_10).violations, [""; 0]);
     }
-}
-
-#[test]
-fn model_version_9_takes_money_for_goods_that_are_gone() {
-    let violations = run(Day::ONLINE, 1..=50, VERSION_9).violations;
-    assert!(
-        violations.iter().any(|it| it.contains("knew to be gone") && it.contains("Pay(")),
-        "{violations:#?}"
-    );
 }

@@ -3,7 +3,7 @@
 //! `HOLDFAST_STORY_SEEDS` sets the number of stories, and `HOLDFAST_STORY_FIRST_SEED` the first. With `HOLDFAST_STORY_SAMPLE`, each
 //! arrives in only that many random orders.
 
-use holdfast_model::{MODEL_VERSION, SHOP_FLOOR_VERSION};
+use holdfast_model::{MODEL_VERSION, VERSION_10};
 use holdfast_oracles::stories::{self, Findings};
 
 const DEFAULT_SEEDS: u64 = 200;
@@ -27,9 +27,6 @@ fn every_arrival_order_gives_the_true_balances_and_documents() {
 }
 
 #[test]
-fn the_result_depends_on_arrival_at_model_version_7() {
-    let violations = stories::run(1..=20, SHOP_FLOOR_VERSION, Some(20)).violations;
-    let misbooked = violations.iter().filter(|it| it.contains("is booked as")).count();
-    println!("20 stories at model version 7: {} wrong, {misbooked} in a figure", violations.len());
-    assert!(misbooked > 0, "{violations:#?}");
+fn the_result_does_not_depend_on_arrival_at_model_version_10() {
+    assert_eq!(stories::run(1..=20, VERSION_10, Some(20)).violations, [""; 0]);
 }

@@ -1,8 +1,7 @@
 //! Counts under a [`Setup`], and measures how far the books are from the shelves.
 
+use super::Chain;
 use super::receiving::Draw;
-use super::{Chain, position};
-use crate::centre::utc;
 use crate::scenario::{DAY, STORES};
 use crate::setup::{Mistake, Setup};
 
@@ -16,9 +15,7 @@ impl Chain {
 
     /// The morning's counts of all stores. Nobody counts by a ranking during the warm-up.
     pub(super) fn count_and_measure(&mut self, setup: Setup) {
-        self.read_notices();
         if self.centre.now < self.scenario.warm_up_days * DAY {
-            self.stores.iter_mut().for_each(|store| store.noticed.clear());
             return;
         }
         for store in 0..STORES {
@@ -83,37 +80,5 @@ impl Chain {
         for &(store, item) in &rows[usize::from(rows[0] == rows[1])..] {
             self.stores[store].shelves[item].blame[mistake as usize] += units;
         }
-        if units > 0 {
-            self.recent_mistakes.push(rows);
-        }
-    }
-
-    /// Finds the new notices, and checks each mistake for one on the first morning on which its paperwork is done.
-    fn read_notices(&mut self) {
-        let mut open = Vec::new();
-        for letter in self.centre.inventory.dead_letters(None, None, None, usize::MAX).items {
-            let item = self.centre.inventory.dead_letter_summary(letter.letter).and_then(|it| it.item_id);
-            let row = item.map(|item| (position(letter.store.as_str()), position(item.as_str())));
-            open.extend(row);
-            if letter.at_utc > utc(self.centre.now - DAY) {
-                self.outcome.accuracy.notices += 1;
-                if let Some((store, item)) = row {
-                    self.stores[store].noticed.push(item);
-                }
-            }
-        }
-        for rows @ [(store, item), _] in std::mem::take(&mut self.recent_mistakes) {
-            if self.stores[store].shelves[item].unbooked > 0 {
-                self.recent_mistakes.push(rows);
-            } else if rows.iter().any(|&row| self.error(row).cast_signed() > self.lost(row)) {
-                self.outcome.accuracy.mistakes += 1;
-                self.outcome.accuracy.noticed_mistakes +=
-                    u64::from(rows.iter().any(|row| open.contains(row)));
-            }
-        }
-    }
-
-    fn lost(&self, (store, item): (usize, usize)) -> i64 {
-        self.stores[store].shelves[item].blame[Mistake::Loss as usize]
     }
 }

@@ -63,7 +63,6 @@ impl Chain {
                 rows.iter().map(|row| row.0).chain(spare).take(usual.len()).collect()
             }
             Counts::AllKnowing => self.worst_rows(store, usual.len()),
-            Counts::Noticed => std::mem::take(&mut self.stores[store].noticed),
             Counts::Nobody => Vec::new(),
         }
     }

@@ -24,7 +24,7 @@ use self::shelf::{Shelf, opening_shelves};
 use crate::centre::{Centre, id, utc};
 use crate::four_signs::RowSigns;
 use crate::outcome::Outcome;
-use crate::policy::{Counts, Policy, SafetyStock};
+use crate::policy::{Policy, SafetyStock};
 use crate::scenario::{DAY, Event, HOUR, MINUTE, STORES, Scenario, Supply, TimedEvent};
 
 /// The interval of heartbeats, and of the check whether an upload is due.
@@ -43,8 +43,6 @@ struct Store {
     planned_counts: Vec<usize>,
     evidence: Evidence,
     signs: Vec<RowSigns>,
-    /// The items with a new notice.
-    noticed: Vec<usize>,
 }
 
 pub struct Chain {
@@ -62,8 +60,6 @@ pub struct Chain {
     seed: u64,
     /// Under a set-up, the deliveries and paperwork that are due at each tick.
     tasks: BTreeMap<i64, Vec<Task>>,
-    /// The rows of the mistakes that have not been checked for a notice.
-    recent_mistakes: Vec<[(usize, usize); 2]>,
     next_tick: i64,
     outcome: Outcome,
 }
@@ -108,10 +104,6 @@ impl Chain {
         let store_ids: Vec<StoreId> = (0..STORES).map(|store| id(&format!("S{store}"))).collect();
         let item_ids: Vec<ItemId> = (0..scenario.items).map(|item| id(&format!("I{item}"))).collect();
         let mut centre = Centre::new();
-        if matches!(policy.counts, Counts::Listed(_)) {
-            let configure = Command::Configure { changes: Vec::new() };
-            centre.apply(configure.with_tagged(|options| options.receipt_notices = Some(false)));
-        }
         for (home, store) in store_ids.iter().enumerate() {
             for (item, shelf) in item_ids.iter().zip(&shelves[home]) {
                 let opening = shelf.on_record().cast_unsigned();
@@ -146,7 +138,6 @@ impl Chain {
             staff_rng: Rng::with_seed(seed).fork(),
             seed,
             tasks: BTreeMap::new(),
-            recent_mistakes: Vec::new(),
             next_tick: 0,
             outcome: Outcome::default(),
         }

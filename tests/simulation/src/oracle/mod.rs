@@ -30,8 +30,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, Command, DeadLetterView, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, LetterKind,
-    Movement, Record, Refusal, Reply, Request, RowKey, RowView, Seq,
+    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, Movement, Record, Refusal,
+    Reply, Request, RowKey, RowView, Seq,
 };
 use holdfast_oracles::commands::{Checker, Kind};
 use holdfast_oracles::naive::Replies;
@@ -42,7 +42,7 @@ use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
 use parking_lot::Mutex;
 
 use crate::coverage::{
-    ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, FULL_WITH_NOTICE, NOT_ADMITTED,
+    ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, LATE_RAISES, NOT_ADMITTED,
     RECORD_READS,
 };
 use crate::scheduler::process::sim_nanos;
@@ -301,6 +301,7 @@ impl Oracle {
             return self.report_if_failed("agreement", checked);
         }
         let bounds = committed.inventory.archive_bounds();
+        let (version, has_records) = (committed.inventory.model_version(), !committed.records.is_empty());
         let own = committed.take(at, entry);
         self.report_if_failed("agreement", agreement::first(&committed, member, &own, applied, state));
         let is_stale = lookup::is_stale(entry, bounds.covered);
@@ -315,6 +316,9 @@ impl Oracle {
             }
             if committed.inventory.archive_bounds().start > bounds.start {
                 coverage.count(ARCHIVE_TRIMS, 1);
+            }
+            if has_records && committed.inventory.model_version() > version {
+                coverage.count(LATE_RAISES, 1);
             }
         });
         self.report_if_failed("one_effect", retried.map(drop));
@@ -352,19 +356,6 @@ impl Oracle {
         let now = committed.inventory.now();
         self.report_if_failed("time", self.0.time.lock().check(now, invoked_at, sim_nanos()));
         self.count(entry, applied);
-        self.count_refusals_beside_notices(&committed.inventory, applied);
-    }
-
-    fn count_refusals_beside_notices(&self, state: &Inventory, applied: &Applied) {
-        let is_refused = |reply: &Reply| matches!(reply.result, Err(Refusal::DeadLettersFull { .. }));
-        let is_notice = |letter: &DeadLetterView| {
-            state.dead_letter_summary(letter.letter).is_some_and(|it| it.kind == LetterKind::Notice)
-        };
-        if applied.replies.iter().any(is_refused)
-            && state.dead_letters(None, None, None, usize::MAX).items.iter().any(is_notice)
-        {
-            self.0.world.cover(|coverage| coverage.count(FULL_WITH_NOTICE, 1));
-        }
     }
 
     fn count(&self, entry: &Entry, applied: &Applied) {

@@ -7,9 +7,10 @@
 use std::collections::VecDeque;
 
 use holdfast_model::{
-    Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
+    Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey, VERSION_10,
 };
-use holdfast_oracles::commands::Generator;
+use holdfast_oracles::commands::{Generator, keyless};
+use holdfast_oracles::leader::receipt_notices_off;
 use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
@@ -111,6 +112,10 @@ impl Workload {
     }
 
     fn next_step(&self, inventory: &Inventory, ledger: &[Movement]) -> Vec<Request> {
+        // The reference model raises no receipt notices, so nothing else is sent until they are off.
+        if inventory.model_version() <= VERSION_10 && inventory.config().retention.receipt_notices {
+            return vec![keyless(receipt_notices_off())];
+        }
         let mut inner = self.0.lock();
         if let Some(requests) = inner.flash_sales.as_mut().and_then(|sales| sales.next(inventory)) {
             return requests;
@@ -119,6 +124,8 @@ impl Workload {
             if let Some(step) = inner.steps.pop_front() {
                 let mut requests = inner.writer.entry(&step, inventory, ledger).requests;
                 requests.iter_mut().for_each(shorten_ttl);
+                // Only the leader raises the version.
+                requests.retain(|it| !matches!(it.command, Command::RaiseModelVersion { to } if to > inventory.model_version()));
                 if !requests.is_empty() {
                     return requests;
                 }

@@ -1,6 +1,6 @@
 //! Many seeds pass every check and cover every kind of fault, and each seed is deterministic.
 
-use holdfast_simulation::{FULL_WITH_NOTICE, Plan, run, run_many};
+use holdfast_simulation::{Plan, run, run_many};
 
 /// The number of seeds, unless `HOLDFAST_SIMULATION_SEEDS` sets it.
 const DEFAULT_SEEDS: u64 = 200;
@@ -13,18 +13,6 @@ fn many_seeds_pass_every_check_with_full_coverage() {
     let summary = run_many(&Plan { seeds, jobs, ..Plan::default() });
     println!("{}", summary.report());
     assert!(summary.has_passed(), "the simulation failed; see the report above");
-}
-
-#[test]
-fn seeds_in_which_notices_fill_the_dead_letter_queue_pass_every_check() {
-    let outcomes = [14_070_191, 14_070_263, 18].map(|seed| run(seed, false));
-    for outcome in &outcomes {
-        assert!(outcome.finding.is_none(), "{}", outcome.summary());
-    }
-    assert!(
-        outcomes.iter().any(|outcome| outcome.coverage.counts.contains_key(FULL_WITH_NOTICE)),
-        "a change to the generator has moved these seeds off the case; add one whose report counts {FULL_WITH_NOTICE:?}"
-    );
 }
 
 #[test]

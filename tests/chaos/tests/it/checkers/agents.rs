@@ -112,15 +112,10 @@ fn an_event_that_no_till_reported_is_a_phantom() {
 }
 
 #[test]
-fn a_notice_is_a_phantom_unless_it_cites_a_count_and_a_receipt() {
-    let with_notice = |cause: &str, earlier: u64, later: u64| {
-        let notice = json!({"notice": cause, "itemId": ITEM, "earlierSeq": earlier, "seq": later, "qty": 5});
-        violations(|round| round.settled().dead_letters.push(notice.to_string()))
-    };
-    assert_eq!(with_notice("counted_before_receipt", 4, 7), Vec::<String>::new());
-    assert_eq!(with_notice("counted_before_receipt", 3, 7), ["phantom write"]);
-    assert_eq!(with_notice("counted_before_receipt", 4, 8), ["phantom write"]);
-    assert_eq!(with_notice("possible_double_receipt", 4, 7), ["phantom write"]);
+fn a_notice_is_a_phantom() {
+    let notice =
+        json!({"notice": "counted_before_receipt", "itemId": ITEM, "earlierSeq": 4, "seq": 7, "qty": 5});
+    assert_eq!(violations(|round| round.settled().dead_letters.push(notice.to_string())), ["phantom write"]);
 }
 
 #[test]

@@ -304,7 +304,7 @@ fn cancelling_an_expired_order_must_be_recorded() {
     history.ledger[7]["kind"] = "ORDER_REFUND_DUE".into();
     history.passes();
 
-    // Before model version 7, the cancellation succeeded and left the order expired.
+    // A cancellation that succeeds must not leave the order expired.
     let mut history = expired();
     let response = OpResponse { repeated: true, ..history.apply(&Op::ReadOrder { order: 1 }) };
     history.add(Op::Cancel { order: 1 }, End::Responded { response, applied_seq: 6 });

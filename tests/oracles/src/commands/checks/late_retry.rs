@@ -48,7 +48,7 @@ impl RefusedRequests {
             } else if let Err(refusal) = &reply.result
                 && !is_aborted
                 && !reply.replayed
-                && is_stored(state.model_version(), reply)
+                && is_stored(reply)
             {
                 self.0.push(RefusedRequest {
                     request: request.clone(),

@@ -10,8 +10,7 @@ use std::fmt::{self, Debug};
 
 pub use encodings::check_encodings;
 use holdfast_model::{
-    Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay,
-    SHOP_FLOOR_VERSION, STRANDED_UNITS, Seq, Violation,
+    Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay, Seq, Violation,
 };
 pub use late_retry::RefusedRequests;
 use picks::PickCheck;
@@ -77,9 +76,7 @@ fn check_sellable(state: &Inventory, applied: &Applied) -> Result<(), Failure> {
 
 /// Follows one state from entry to entry.
 pub struct Checker {
-    /// Whether the state is known to have units on a removed row, which only a raise to model version 8 repairs.
-    pub expects_stranded_units: bool,
-    /// Whether the rules of model version 7 have let a balance exceed the limit, which a raise does not undo.
+    /// Whether an earlier release has let a balance exceed the limit, which a raise does not undo.
     has_old_excess: bool,
     replay: Replay,
     compact: CompactReplay,
@@ -88,17 +85,21 @@ pub struct Checker {
 
 impl Default for Checker {
     fn default() -> Self {
-        Self {
-            expects_stranded_units: false,
-            has_old_excess: false,
-            replay: Replay::default(),
-            compact: CompactReplay::starting_at(Seq(1)),
-            picks: PickCheck::default(),
-        }
+        Self::after(Seq(1), &[])
     }
 }
 
 impl Checker {
+    /// A checker for a state that already has a `ledger`, which is trimmed before `start`.
+    pub fn after(start: Seq, ledger: &[Record]) -> Self {
+        Self {
+            has_old_excess: ledger.iter().filter_map(Record::movement).any(is_out_of_range),
+            replay: Replay::starting_at(start),
+            compact: CompactReplay::starting_at(start),
+            picks: PickCheck::default(),
+        }
+    }
+
     /// Checks an entry and the state after it. `ledger` includes the entry's records. Returns the state that a snapshot loads to.
     pub fn check(
         &mut self,
@@ -116,13 +117,9 @@ impl Checker {
             self.replay.apply(record)?;
             self.compact.apply(record, state.row_slot_of(record))?;
         }
-        self.expects_stranded_units &= state.model_version() == SHOP_FLOOR_VERSION;
         let frozen = state.freeze();
         let audits = [frozen.audit_with(&self.replay), frozen.audit_with_compact(&self.compact)];
-        let mut violations = audits.into_iter().flat_map(|audit| audit.violations);
-        if let Some(violation) =
-            violations.find(|it| !(self.expects_stranded_units && it.invariant == STRANDED_UNITS))
-        {
+        if let Some(violation) = audits.into_iter().flat_map(|audit| audit.violations).next() {
             return Err(violation.into());
         }
         let chunks = Vec::from_iter(frozen.chunks());
@@ -138,7 +135,7 @@ impl Checker {
         }
         check_encodings(entry, applied)?;
         json::check(applied)?;
-        self.check_balances(state, applied)?;
+        self.check_balances(applied)?;
         check_sellable(state, applied)?;
         self.picks.check(state, entry, applied)?;
         Ok(loaded)
@@ -149,15 +146,16 @@ impl Checker {
         self.picks.checked_moves
     }
 
-    fn check_balances(&mut self, state: &Inventory, applied: &Applied) -> Result<(), Failure> {
-        let largest =
-            |it: &Movement| it.reserved.max(it.available.unsigned_abs()).max(it.on_hand().unsigned_abs());
-        let Some(movement) = applied.movements().find(|it| largest(it) > MAX_TOTAL) else { return Ok(()) };
-        self.has_old_excess |= state.model_version() == SHOP_FLOOR_VERSION;
+    fn check_balances(&self, applied: &Applied) -> Result<(), Failure> {
+        let Some(movement) = applied.movements().find(|it| is_out_of_range(it)) else { return Ok(()) };
         ensure(
             self.has_old_excess,
             &format!("limits: {:?} takes a balance out of range", movement.kind),
             movement,
         )
     }
+}
+
+fn is_out_of_range(it: &Movement) -> bool {
+    it.reserved.max(it.available.unsigned_abs()).max(it.on_hand().unsigned_abs()) > MAX_TOTAL
 }

@@ -3,24 +3,19 @@
 use std::mem::discriminant;
 
 use holdfast_api::Problem;
-use holdfast_model::{
-    Applied, Command, Digest, Entry, Inventory, Outcome, Refusal, Reply, Request, SHOP_FLOOR_VERSION, Seq,
-    ShortLine, VERSION_9,
-};
+use holdfast_model::{Applied, Command, Digest, Entry, Inventory, Refusal, Reply, Request, Seq};
 
 use super::super::kind::Kind;
 use super::{Failure, ensure, variant_of};
 
-/// Retries the requests of `entry` on `copy`, a copy of the state after it. `prepare` adds the leader's look-ups. `version` is the
-/// model version before the entry.
+/// Retries the requests of `entry` on `copy`, a copy of the state after it. `prepare` adds the leader's look-ups.
 pub fn check_retry(
     copy: &mut Inventory,
-    version: u32,
     entry: &Entry,
     applied: &Applied,
     prepare: impl FnOnce(&Inventory, Vec<Request>) -> Vec<Request>,
 ) -> Result<(), Failure> {
-    let mut retried = retriable(version, entry, applied);
+    let mut retried = retriable(entry, applied);
     // Any entry expires overdue holds and removes the counters of ended launches, which would look like an effect of the retry.
     while copy.has_ended_launches() || copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
         copy.apply(&Entry::default());
@@ -35,7 +30,7 @@ pub fn check_retry(
     let again = copy.apply(&Entry { requests, ..Entry::default() });
     for (&(request, first), again) in retried.iter().zip(&again.replies) {
         if request.key.is_some() {
-            check_replayed(copy.model_version(), request, first, again)?;
+            check_replayed(request, first, again)?;
         }
     }
     // The other parts of the digest also change when a record enters or leaves memory.
@@ -49,33 +44,12 @@ pub fn check_retry(
     Err(Failure::new(format!("retry: {:?} changes the state", Kind::of(&last.command)), &(&retried, again)))
 }
 
-/// Whether `again` differs from `first` in a way that is known of replies stored before model version 8, whose form cannot change.
-fn is_old_inexact_replay(request: &Request, first: &Reply, again: &Reply) -> bool {
-    let options = request.command.options();
-    match &first.result {
-        Ok(Outcome::Row(row)) => again.replayed && first.seq != row.last_seq && again.seq == row.last_seq,
-        Err(Refusal::InsufficientStock { lines, .. }) => {
-            let shortage = |line: &ShortLine| (line.row.clone(), line.available);
-            again.replayed
-                && matches!(&again.result, Err(Refusal::InsufficientStock { lines: replayed, .. })
-                    if replayed.iter().map(shortage).eq(lines.iter().map(shortage)))
-        }
-        Err(Refusal::UnknownPayment { payment, .. } | Refusal::PaymentExists { payment, .. }) => {
-            options.charged_back.contains(payment)
-        }
-        Err(Refusal::UnknownGroup { group }) => {
-            options.rerouting.as_ref().is_some_and(|it| it.group == *group)
-        }
-        _ => false,
-    }
-}
-
 pub(super) fn changes_retention(request: &Request) -> bool {
     matches!(request.command.plain(), Command::Configure { .. } | Command::TrimArchive { .. })
 }
 
 /// The requests that a client may send again. Without a key that is only the last, because a later command may undo an earlier one.
-fn retriable<'a>(version: u32, entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'a Reply)> {
+fn retriable<'a>(entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'a Reply)> {
     if applied.replies.iter().any(|reply| reply.result == Err(Refusal::BatchAborted)) {
         return Vec::new();
     }
@@ -89,47 +63,23 @@ fn retriable<'a>(version: u32, entry: &'a Entry, applied: &'a Applied) -> Vec<(&
         _ if forgets && (count > 1 || reply.replayed) => false,
         // After a merge, the refusal names the new id.
         Some(_) if reply.result.is_err() && Some(position) < last_merge => false,
-        Some(_) => is_stored(version, reply),
+        Some(_) => is_stored(reply),
         None => position + 1 == count && reply.result.is_ok() && request.command.properties().idempotent,
     };
     sent.into_iter().enumerate().filter(is_safe).map(|(_, exchange)| exchange).collect()
 }
 
 /// Whether `reply` is stored under its request's idempotency key. After the other refusals, a retry is a new attempt.
-pub fn is_stored(version: u32, reply: &Reply) -> bool {
+pub fn is_stored(reply: &Reply) -> bool {
     match &reply.result {
-        _ if version < VERSION_9 => is_stored_before_version_9(reply),
         Ok(_) => true,
         Err(Refusal::KeyReused | Refusal::StaleLookup) => false,
         Err(refusal) => !Problem::from(refusal).retryable,
     }
 }
 
-fn is_stored_before_version_9(reply: &Reply) -> bool {
-    !matches!(
-        reply.result,
-        Err(Refusal::OutOfScope { .. }
-            | Refusal::HoldOnOtherRows { .. }
-            | Refusal::KeyReused
-            | Refusal::KeyTableFull { .. }
-            | Refusal::EventTableFull { .. }
-            | Refusal::ApiKeysFull { .. }
-            | Refusal::SubscriptionsFull { .. }
-            | Refusal::DeadLettersFull { .. }
-            | Refusal::Catalog(_)
-            | Refusal::StoreSilent { .. }
-            | Refusal::Stocktake(_)
-            | Refusal::InvalidEnrolment
-            | Refusal::NotOwnMovement
-            | Refusal::StaleLookup)
-    )
-}
-
 /// Checks the reply to a retry with an idempotency key. A success shows the current state, and a refusal may list fewer rows.
-pub fn check_replayed(version: u32, request: &Request, first: &Reply, again: &Reply) -> Result<(), Failure> {
-    if version <= SHOP_FLOOR_VERSION && is_old_inexact_replay(request, first, again) {
-        return Ok(());
-    }
+pub fn check_replayed(request: &Request, first: &Reply, again: &Reply) -> Result<(), Failure> {
     let is_same = match (&first.result, &again.result) {
         (Ok(first), Ok(again)) => discriminant(first) == discriminant(again),
         (Err(first), Err(again)) if is_abridged(again) => discriminant(first) == discriminant(again),

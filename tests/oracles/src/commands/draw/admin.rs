@@ -3,7 +3,7 @@
 use holdfast_model::{
     Action, Actor, AgentReport, ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction,
     EnrolmentAction, Heartbeat, LetterAction, LetterBody, Roles, SecretHash, Seq, Setting, Signal,
-    SubscriptionAction, SubscriptionId, TillDifference, VERSION_8, WriteBackMode,
+    SubscriptionAction, SubscriptionId, TillDifference, WriteBackMode,
 };
 use uuid::Uuid;
 
@@ -86,8 +86,7 @@ impl Draw<'_> {
     }
 
     fn roles(&mut self) -> Roles {
-        let end = if self.state.model_version() >= VERSION_8 { 128 } else { 16 };
-        Roles::try_from(self.rng.u8(1..end)).expect("the bits are those of roles")
+        Roles::try_from(self.rng.u8(1..128)).expect("the bits are those of roles")
     }
 
     pub fn create_api_key(&mut self) -> Command {
@@ -115,7 +114,7 @@ impl Draw<'_> {
 
     pub fn enrol(&mut self) -> Command {
         let (code, store) = (self.secret(), self.store());
-        let action = Box::new(if self.state.model_version() >= VERSION_8 && self.rng.bool() {
+        let action = Box::new(if self.rng.bool() {
             EnrolmentAction::CreateWithRoles { code, store, roles: self.roles() }
         } else {
             EnrolmentAction::Create { code, store }

@@ -14,8 +14,8 @@ mod values;
 
 use fastrand::Rng;
 use holdfast_model::{
-    Action, ApiKeyAction, Command, History, Inventory, LetterAction, Record, RowKey, SHOP_FLOOR_VERSION, Seq,
-    SubscriptionAction, UtcMillis,
+    Action, ApiKeyAction, Command, History, Inventory, LetterAction, Record, RowKey, Seq, SubscriptionAction,
+    UtcMillis,
 };
 pub use values::{ITEMS, parsed};
 
@@ -71,8 +71,7 @@ impl Draw<'_> {
             }
         }
         match self.plain(kind) {
-            Ok(command) if self.state.model_version() >= SHOP_FLOOR_VERSION => self.with_options(command),
-            Ok(command) => command,
+            Ok(command) => self.with_options(command),
             Err(prerequisite) => self.command(prerequisite),
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_model::{
     Action, Command, CommandOptions, ExpectedLine, HoldView, IfShort, LetterCause, LetterKind, Line,
     MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey,
-    SignalBasis, SourcedLine, Strategy, Target, Unit, VERSION_8, VERSION_9, VERSION_10,
+    SignalBasis, SourcedLine, Strategy, Target, Unit,
 };
 
 use super::values::quantity;
@@ -128,67 +128,57 @@ impl Draw<'_> {
         options.planned_safety_stock = on(POLICIES).then(|| self.number(4));
         options.rerouting =
             (on(&[K::Checkout]) || on(&[K::Checkout])).then(|| Rerouting::new(self.group(), self.rng.bool()));
-        if self.state.model_version() >= VERSION_8 {
-            let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
-            let version =
-                version.or_else(|| self.entry_version(&command)).or_else(|| self.document_version(target));
-            tagged.if_version = on(version.map(|_| kind).as_slice())
-                .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
-            tagged.run = on(IMPORTING).then(|| self.run());
-            tagged.book_entry = on(COUNTING);
-            tagged.warning = on(&[K::Heartbeat]).then(|| self.text());
-            tagged.checkpoint = on(&[K::Heartbeat]).then(|| self.text());
-            tagged.seq_is_last_seen = on(COUNTING) || on(COUNTING);
-            tagged.correction = on(&[K::PutCatalogItem, K::DeleteCatalogItem]);
-            tagged.tracked = on(&[K::PutCatalogItem]).then(|| self.rng.bool());
-            tagged.unit =
-                on(&[K::PutCatalogItem]).then(|| Unit::new("kg", 3).ok().filter(|_| self.rng.bool()));
-            tagged.keep_quantities = tagged.unit.is_some() && self.rng.bool();
-            tagged.strategy = (on(&[K::SetGroup]) || on(&[K::SetGroup]))
-                .then(|| self.one_of(&[Strategy::Ordered, Strategy::Deepest, Strategy::Deepest]));
-            tagged.ranking_buffer = on(POLICIES).then(|| self.number(40));
-            tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
-            tagged.staff = (on(MOVING) || on(COUNTING)).then(|| self.text());
-            tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);
+        let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
+        let version =
+            version.or_else(|| self.entry_version(&command)).or_else(|| self.document_version(target));
+        tagged.if_version = on(version.map(|_| kind).as_slice())
+            .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
+        tagged.run = on(IMPORTING).then(|| self.run());
+        tagged.book_entry = on(COUNTING);
+        tagged.warning = on(&[K::Heartbeat]).then(|| self.text());
+        tagged.checkpoint = on(&[K::Heartbeat]).then(|| self.text());
+        tagged.seq_is_last_seen = on(COUNTING) || on(COUNTING);
+        tagged.correction = on(&[K::PutCatalogItem, K::DeleteCatalogItem]);
+        tagged.tracked = on(&[K::PutCatalogItem]).then(|| self.rng.bool());
+        tagged.unit = on(&[K::PutCatalogItem]).then(|| Unit::new("kg", 3).ok().filter(|_| self.rng.bool()));
+        tagged.keep_quantities = tagged.unit.is_some() && self.rng.bool();
+        tagged.strategy = (on(&[K::SetGroup]) || on(&[K::SetGroup]))
+            .then(|| self.one_of(&[Strategy::Ordered, Strategy::Deepest, Strategy::Deepest]));
+        tagged.ranking_buffer = on(POLICIES).then(|| self.number(40));
+        tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
+        tagged.staff = (on(MOVING) || on(COUNTING)).then(|| self.text());
+        tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);
+        tagged.reporter = (on(REPORTING) || on(REPORTING))
+            .then(|| self.one_of(&[Reporter::Till, Reporter::Staff, Reporter::System]));
+        tagged.order_reference = on(&[K::RecordSale, K::Fact, K::Scan]).then(|| self.order_reference());
+        tagged.qty_counts = on(SCANNING).then(|| self.one_of(&[QtyCounts::Labels, QtyCounts::Units]));
+        tagged.letter_cause =
+            (on(&[K::KeepLetter]) || on(&[K::KeepLetter])).then(|| Box::new(self.letter_cause()));
+        tagged.agent_report =
+            (on(&[K::Heartbeat]) || on(&[K::Heartbeat])).then(|| Box::new(self.agent_report()));
+        tagged.closed_notices.extend(on(&[K::Heartbeat]).then(|| self.letter_id()));
+        tagged.item_details =
+            (on(&[K::PutCatalogItem]) || on(&[K::PutCatalogItem])).then(|| Box::new(self.item_details()));
+        if tagged.book_entry && on(COUNTING) {
+            tagged.deficit = self.number(4);
         }
-        if self.state.model_version() >= VERSION_9 {
-            let tagged = &mut options.tagged;
-            tagged.reporter = (on(REPORTING) || on(REPORTING))
-                .then(|| self.one_of(&[Reporter::Till, Reporter::Staff, Reporter::System]));
-            tagged.order_reference = on(&[K::RecordSale, K::Fact, K::Scan]).then(|| self.order_reference());
-            tagged.qty_counts = on(SCANNING).then(|| self.one_of(&[QtyCounts::Labels, QtyCounts::Units]));
-            tagged.letter_cause =
-                (on(&[K::KeepLetter]) || on(&[K::KeepLetter])).then(|| Box::new(self.letter_cause()));
-            tagged.agent_report =
-                (on(&[K::Heartbeat]) || on(&[K::Heartbeat])).then(|| Box::new(self.agent_report()));
-            tagged.closed_notices.extend(on(&[K::Heartbeat]).then(|| self.letter_id()));
-            tagged.item_details =
-                (on(&[K::PutCatalogItem]) || on(&[K::PutCatalogItem])).then(|| Box::new(self.item_details()));
-            if tagged.book_entry && on(COUNTING) {
-                tagged.deficit = self.number(4);
-            }
-            tagged.undoable = on(UNDOABLE);
-            if tagged.undoable {
-                tagged.run = Some(self.run());
-            }
-            tagged.requested = is_request || (on(&[K::Transfer, K::Ship]) && self.rng.bool());
-            tagged.require_known_stores =
-                (on(&[K::Configure]) || on(&[K::Configure])).then(|| !self.chance(3));
-            tagged.hold_refund = on(CANCELLING);
+        tagged.undoable = on(UNDOABLE);
+        if tagged.undoable {
+            tagged.run = Some(self.run());
         }
-        if self.state.model_version() >= VERSION_10 {
-            let tagged = &mut options.tagged;
-            tagged.if_short = (on(BUYING) || on(&[K::Commit, K::Confirm]))
-                .then(|| self.one_of(&[IfShort::Refuse, IfShort::Accept]));
-            if on(BUYING) {
-                tagged.expected_lines = self.expected_lines(&command, order.map(|order| order.hold));
-            }
-            tagged.merge = on(PAYING);
-            tagged.paid = on(&[K::RequestRefund]) || on(&[K::RequestRefund]);
-            tagged.order_events = on(&[K::Subscribe]) || on(&[K::Subscribe]);
-            tagged.receipt_notices = (on(&[K::Configure]) || on(&[K::Configure])).then(|| self.rng.bool());
-            tagged.blind = on(&[K::OpenStocktake]) || on(&[K::OpenStocktake]);
+        tagged.requested = is_request || (on(&[K::Transfer, K::Ship]) && self.rng.bool());
+        tagged.require_known_stores = (on(&[K::Configure]) || on(&[K::Configure])).then(|| !self.chance(3));
+        tagged.hold_refund = on(CANCELLING);
+        tagged.if_short = (on(BUYING) || on(&[K::Commit, K::Confirm]))
+            .then(|| self.one_of(&[IfShort::Refuse, IfShort::Accept]));
+        if on(BUYING) {
+            tagged.expected_lines = self.expected_lines(&command, order.map(|order| order.hold));
         }
+        tagged.merge = on(PAYING);
+        tagged.paid = on(&[K::RequestRefund]) || on(&[K::RequestRefund]);
+        tagged.order_events = on(&[K::Subscribe]) || on(&[K::Subscribe]);
+        tagged.receipt_notices = (on(&[K::Configure]) || on(&[K::Configure])).then(|| self.rng.bool());
+        tagged.blind = on(&[K::OpenStocktake]) || on(&[K::OpenStocktake]);
         command.with_options(options)
     }
 

@@ -1,9 +1,9 @@
 //! Commands on orders.
 
 use holdfast_model::{
-    Action, Checkout, Command, EditRequest, FULFILLMENT_VERSION, FulfillmentMode, Goods, HoldKind,
-    HoldStatus, Line, OrderAction, OrderId, OrderStatus, OrderView, Owed, PaymentId, PaymentOutcome,
-    PaymentState, Record, Reference, Refund, ReturnRequest, RowKey, StoreEventKind, VERSION_8,
+    Action, Checkout, Command, EditRequest, FulfillmentMode, Goods, HoldKind, HoldStatus, Line, OrderAction,
+    OrderId, OrderStatus, OrderView, Owed, PaymentId, PaymentOutcome, PaymentState, Record, Reference,
+    Refund, ReturnRequest, RowKey, StoreEventKind,
 };
 
 use super::rows::count_as_empty;
@@ -41,9 +41,8 @@ impl Draw<'_> {
     /// Usually an open order. Payments and cancellations also arrive after the end.
     fn open_order(&mut self) -> Drawn<OrderView> {
         let is_late = self.chance(4);
-        let new = if self.state.model_version() < FULFILLMENT_VERSION { Kind::Place } else { Kind::Checkout };
         let ended = is_late.then(|| self.known_order(|it| it.hold.status != HoldStatus::Held)).flatten();
-        ended.or_else(|| self.known_order(|it| it.hold.status == HoldStatus::Held)).ok_or(new)
+        ended.or_else(|| self.known_order(|it| it.hold.status == HoldStatus::Held)).ok_or(Kind::Checkout)
     }
 
     fn committed_order(&mut self) -> Drawn<OrderView> {
@@ -150,8 +149,7 @@ impl Draw<'_> {
     }
 
     pub fn refund_lines(&mut self) -> Drawn {
-        let takes_amounts = self.state.model_version() >= VERSION_8;
-        let fits = |it: &Refund| it.is_due() || (takes_amounts && it.amount.is_none());
+        let fits = |it: &Refund| it.is_due() || it.amount.is_none();
         let order = self.known_order(|it| refunds(it).any(fits)).ok_or(Kind::CancelLines)?;
         let known = self.prefer(refunds(&order), |it| fits(it));
         let refund = known.map_or_else(|| self.label("r", 3), |refund| refund.id.clone());

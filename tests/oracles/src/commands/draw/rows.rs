@@ -3,7 +3,7 @@
 use holdfast_model::{
     Action, CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances, MovementKind,
     Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, SUPPLIER_RETURN, ScaleLabel,
-    StoreEventKind, Strategy, Unit, VERSION_8,
+    StoreEventKind, Strategy, Unit,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
@@ -27,8 +27,7 @@ impl Draw<'_> {
 
     pub fn opening(&mut self) -> Vec<Command> {
         let (stores, items) = (&STORES[..self.habits.stores], &ITEMS[..self.habits.items]);
-        let strategy =
-            (self.state.model_version() >= VERSION_8 && self.rng.bool()).then_some(Strategy::Deepest);
+        let strategy = self.rng.bool().then_some(Strategy::Deepest);
         let all = Command::SetGroup { group: parsed("G0"), stores: STORES.map(parsed).into() };
         let mut commands = vec![all.with_tagged(|tagged| tagged.strategy = strategy)];
         commands

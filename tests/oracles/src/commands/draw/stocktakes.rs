@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Command, CounterReport, CounterStatus, MAX_TALLY_QTY, StocktakeAction, StocktakeId, StocktakeScope,
-    StocktakeStatus, TallyRequest, Uncounted, VERSION_9,
+    StocktakeStatus, TallyRequest, Uncounted,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
@@ -22,7 +22,7 @@ impl Draw<'_> {
         let scope = Box::new(match self.rng.u8(..5) {
             0 => StocktakeScope::Prefix(self.one_of(&["", "A", "ö"]).to_owned()),
             1 => StocktakeScope::Items(self.several(Self::item)),
-            2 if self.state.model_version() >= VERSION_9 => StocktakeScope::Category(self.category()),
+            2 => StocktakeScope::Category(self.category()),
             _ => StocktakeScope::Store,
         });
         let action = StocktakeAction::Open { store: self.store(), scope, reference: self.note() };

@@ -4,8 +4,7 @@
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
     LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, Owed, PaymentOutcome, ReceiptKind,
-    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, VERSION_9, VERSION_10,
-    notice_id,
+    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, notice_id,
 };
 
 use super::values::quantity;
@@ -26,10 +25,10 @@ fn cancellation(order: OrderId) -> Command {
 impl Draw<'_> {
     /// The commands of a story, in their order of arrival.
     pub fn story(&mut self) -> Vec<Command> {
-        if self.state.model_version() >= VERSION_10 && self.chance(6) {
+        if self.chance(6) {
             return self.shortage_story();
         }
-        if self.state.model_version() >= VERSION_9 && self.chance(8) {
+        if self.chance(8) {
             return self.held_refund_story();
         }
         let mut commands = match self.rng.u8(..10) {
@@ -100,8 +99,7 @@ impl Draw<'_> {
             [OrderAction::Checkout(Box::new(checkout)), pay].map(|action| Command::Order { order, action }),
         );
         commands.extend(self.maybe(6, Self::put_catalog_item));
-        let has_version_9 = self.state.model_version() >= VERSION_9;
-        if has_version_9 && self.chance(4) {
+        if self.chance(4) {
             commands.push(cancellation(order));
         }
         for _ in 0..self.one_of(&[1, 1, 2]) {
@@ -111,7 +109,7 @@ impl Draw<'_> {
             let kind = StoreEventKind::Fulfillment { order, items: items.collect() };
             commands.push(self.new_store_event(&line.store, kind));
         }
-        if has_version_9 && self.chance(3) {
+        if self.chance(3) {
             let action = OrderAction::Fulfil {
                 fulfillment: self.label("f", 4),
                 lines: self.maybe(2, |_| vec![line.clone()]),

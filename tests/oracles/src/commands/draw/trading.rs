@@ -1,6 +1,6 @@
 //! Commands that take stores and items off sale, and the details of catalog entries.
 
-use holdfast_model::{Action, Command, ItemDetails, Reference, StoreChange, TradingState, VERSION_10};
+use holdfast_model::{Action, Command, ItemDetails, Reference, StoreChange, TradingState};
 
 use super::{Draw, parsed};
 
@@ -36,12 +36,10 @@ impl Draw<'_> {
         details.supplier = self.change(Self::text);
         details.attributes = self.change(Self::metadata);
         details.cost = self.change(Self::amount);
-        if self.state.model_version() >= VERSION_10 {
-            details.cost_from = self.maybe(3, |it| if it.chance(4) { it.future() } else { it.past() });
-            details.costs = self.maybe(8, |it| {
-                Vec::from_iter((0..it.rng.u8(..=4)).map(|_| (it.past(), it.maybe(2, Self::amount))))
-            });
-        }
+        details.cost_from = self.maybe(3, |it| if it.chance(4) { it.future() } else { it.past() });
+        details.costs = self.maybe(8, |it| {
+            Vec::from_iter((0..it.rng.u8(..=4)).map(|_| (it.past(), it.maybe(2, Self::amount))))
+        });
         details
     }
 

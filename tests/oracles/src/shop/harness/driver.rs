@@ -5,10 +5,7 @@ use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_model::{
-    Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, SHOP_FLOOR_VERSION, UtcMillis,
-    VERSION_10,
-};
+use holdfast_model::{Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, UtcMillis};
 
 use super::events;
 use super::judge::Judge;
@@ -82,7 +79,6 @@ impl Driver {
         {
             day.max_gap_ms = day.max_gap_ms.min(1);
         }
-        day.may_accept_short &= version >= VERSION_10;
         Self {
             judge: Judge::new(seed, day),
             leader: Leader::new(seed),
@@ -99,9 +95,7 @@ impl Driver {
     fn play(&mut self, seed: u64) -> Checked {
         self.commit(requests::opening(&self.judge.traffic, self.version))?;
         if self.judge.traffic.day.has_one_order() {
-            let mut released = Leader::new(seed);
-            released.commit_all(requests::opening(&self.judge.traffic, SHOP_FLOOR_VERSION), MIDNIGHT_MS);
-            self.watch = Some(OrderWatch::new(released));
+            self.watch = Some(OrderWatch::default());
         } else if seed.is_multiple_of(3) {
             self.leader.archive_at_once();
         }
@@ -157,7 +151,7 @@ impl Driver {
         let requests = self.judge.issue(operations, is_atomic, None);
         let Day { is_concurrent, acts, .. } = self.judge.traffic.day;
         if !is_concurrent || acts == 0 {
-            return self.commit_and_retry(requests).map(drop);
+            return self.commit_and_retry(requests);
         }
         self.gathered.extend(requests);
         if self.judge.dice.one_in(2) {
@@ -174,7 +168,6 @@ impl Driver {
     fn request_with_version(&mut self, operations: Vec<Operation>) -> Checked {
         let Operation { id, act } = &operations[0];
         let command = requests::command(&self.judge.traffic.shop, *id, act, None);
-        let released = requests::keyed(&id.to_string(), command.clone());
         let version = self.watch.as_ref().and_then(|watch| watch.version);
         if let Some(current_version) = version.filter(|_| self.judge.dice.one_in(4)) {
             let outdated = command.with_tagged(|options| options.if_version = Some(current_version - 1));
@@ -186,12 +179,10 @@ impl Driver {
         }
         let if_version = version.filter(|_| self.judge.dice.one_in(2));
         let requests = self.judge.issue(operations, false, if_version);
-        let is_accepted = self.commit_and_retry(requests)?.result.is_ok();
-        let watch = self.watch.as_mut().expect("the order is watched");
-        watch.compare_with_release(&mut self.judge.traffic.shop, released, is_accepted)
+        self.commit_and_retry(requests)
     }
 
-    fn commit_and_retry(&mut self, requests: Vec<Request>) -> Result<Reply, String> {
+    fn commit_and_retry(&mut self, requests: Vec<Request>) -> Checked {
         let retry = self.judge.dice.one_in(5).then(|| requests.clone());
         let reply = self.commit(requests)?;
         if let Some(requests) = retry {
@@ -199,7 +190,7 @@ impl Driver {
             self.commit(requests)?;
             ensure(self.leader.ledger.len() == before || reply.result.is_err(), "a retry had an effect")?;
         }
-        Ok(reply)
+        Ok(())
     }
 
     /// Commits and judges an entry, and returns its first reply.
@@ -241,13 +232,13 @@ impl Driver {
         }
         self.judge.check(&self.leader.history(), requests, replies, records)?;
         if self.judge.traffic.day.discipline == Discipline::Orderly
-            && let Some(notice) =
-                self.leader.inventory.dead_letters(None, None, None, 100).items.iter().find(|it| {
-                    !self.judge.is_of_unsettled_deposit(it.letter)
-                        && !self.judge.is_of_unnumbered_delivery(it)
-                        && !self.judge.is_of_found_goods(it)
-                        && !self.judge.is_of_unreported_surplus(it)
-                })
+            && let Some(notice) = self
+                .leader
+                .inventory
+                .dead_letters(None, None, None, 100)
+                .items
+                .iter()
+                .find(|it| !self.judge.is_of_unsettled_deposit(it.letter))
         {
             return Err(format!("an ordinary day raised a notice: {}", notice.reason));
         }
@@ -281,7 +272,7 @@ impl Driver {
     }
 
     fn propose(&self, reports: Vec<Report>) -> Proposal {
-        let requests = reports.iter().map(|it| events::request(&self.judge.traffic.shop, it, self.version));
+        let requests = reports.iter().map(|it| events::request(&self.judge.traffic.shop, it));
         Proposal {
             requests: self.leader.look_up(requests.collect(), self.now_ms),
             reports,

@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Command, Event, Fact, FactKind, ItemRef, Occurred, ReceiptKind, Reporter, Request, Reverse, RowKey,
-    RunId, SUPPLIER_RETURN, Seq, StoreEvent, StoreEventKind, UtcMillis, VERSION_9,
+    RunId, SUPPLIER_RETURN, Seq, StoreEvent, StoreEventKind, UtcMillis,
 };
 
 use super::names::{self, numbered, quantity};
@@ -13,11 +13,10 @@ use crate::shop::world::act::{self, Act, DeliveryAct, Flow, OrderAct};
 use crate::shop::world::reports::{Channel, Label, Report};
 use crate::shop::world::units::{CASE, ITEMS, Product};
 
-/// Half of the commands that have an id of their own are sent without an idempotency key. Below model version 9, no report states its
-/// reporter.
-pub fn request(shop: &Shop, report: &Report, version: u32) -> Request {
+/// Half of the commands that have an id of their own are sent without an idempotency key.
+pub fn request(shop: &Shop, report: &Report) -> Request {
     let mut command = match (fact_kind(report), report.channel, &report.act) {
-        (Some(kind), ..) => fact(shop, report, kind, version),
+        (Some(kind), ..) => fact(shop, report, kind),
         (None, Channel::Command, Act::Undo { .. }) => Reverse::command(
             Seq(shop.original(report).booked.expect("the mistake is booked")),
             parsed("mistake"),
@@ -27,7 +26,7 @@ pub fn request(shop: &Shop, report: &Report, version: u32) -> Request {
         }
         (None, ..) => store_event(report, event_kind(report)).into_command(),
     };
-    if let Some(reporter) = report.reporter.filter(|_| version >= VERSION_9) {
+    if let Some(reporter) = report.reporter {
         let reporter = match reporter {
             act::Reporter::Till => Reporter::Till,
             act::Reporter::Staff => Reporter::Staff,
@@ -106,10 +105,9 @@ fn fact_kind(report: &Report) -> Option<FactKind> {
     })
 }
 
-fn fact(shop: &Shop, report: &Report, kind: FactKind, version: u32) -> Command {
+fn fact(shop: &Shop, report: &Report, kind: FactKind) -> Command {
     let mut reference = shop.documents_of(report).pop().map(names::reference);
-    let order_reference =
-        reference.take_if(|_| report.channel == Channel::OrderReference && version >= VERSION_9);
+    let order_reference = reference.take_if(|_| report.channel == Channel::OrderReference);
     let command = match goods(report, report.shelf) {
         ItemRef::Code(code) => {
             let mut scan = store_event(report, StoreEventKind::Scan { code, kind });

@@ -4,16 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::slice::from_ref;
 
 use holdfast_model::{
-    Cause, Command, DeadLetterId, DeadLetterView, History, Inventory, MODEL_VERSION, Movement, MovementKind,
-    OrderEvent, OrderEventKind, Outcome, Record, Refusal, Reply, Request, RowView, Signal, UtcMillis,
-    fingerprint, notice_id,
+    Cause, Command, DeadLetterId, History, Inventory, MODEL_VERSION, MovementKind, OrderEvent,
+    OrderEventKind, Outcome, Record, Refusal, Reply, Request, RowView, Signal, UtcMillis, fingerprint,
+    notice_id,
 };
 
 use super::{names, requests, views};
 use crate::commands::keyless;
 use crate::shop::traffic::dice::Dice;
 use crate::shop::traffic::{Day, Step, Traffic};
-use crate::shop::world::act::{Act, Flow, Operation, Verdict};
+use crate::shop::world::act::{Act, Operation, Verdict};
 use crate::shop::world::books::{Alert, ShownOrder, ShownRow};
 use crate::shop::world::units::{ITEMS, SHELVES, Units};
 use crate::shop::world::{Checked, ensure};
@@ -26,10 +26,6 @@ pub struct Judge {
     sent: BTreeMap<(u64, Option<u128>), Operation>,
     /// The documents that may have changed since they were compared.
     pub(super) touched: BTreeSet<u64>,
-    /// The movements of deliveries that came without a document or a number.
-    unannounced: BTreeSet<u64>,
-    /// The movements by which staff have added goods that they found.
-    finds: BTreeSet<u64>,
     is_open: bool,
 }
 
@@ -44,8 +40,6 @@ impl Judge {
             dice: Dice::new(seed.rotate_left(32)),
             sent: BTreeMap::new(),
             touched: BTreeSet::new(),
-            unannounced: BTreeSet::new(),
-            finds: BTreeSet::new(),
             is_open: false,
         }
     }
@@ -103,12 +97,6 @@ impl Judge {
         // A hold that expires in an entry was overdue for all of that entry's requests.
         for record in records {
             self.follow_stock(record).map_err(|why| format!("{why}: {record:?}"))?;
-            if let Some(movement) = record.movement().filter(|it| self.is_unannounced(it)) {
-                self.unannounced.insert(movement.seq.0);
-            }
-            if let Some(movement) = record.movement().filter(|it| self.is_find(it)) {
-                self.finds.insert(movement.seq.0);
-            }
         }
         self.settle(requests, replies)?;
         for record in records {
@@ -291,48 +279,6 @@ impl Judge {
                 && !order.account.is_paid
                 && order.account.taken() > 0
         })
-    }
-
-    fn is_unannounced(&self, movement: &Movement) -> bool {
-        if movement.kind != MovementKind::Received || !matches!(movement.cause, Cause::Fact(_)) {
-            return false;
-        }
-        let time = movement.fact().and_then(|fact| fact.occurred_at).unwrap_or(movement.at_utc);
-        self.traffic.shop.reports.values().any(|report| {
-        report.at_ms == time.0 && matches!(report.act, Act::Move { flow: Flow::Delivery, qty, .. } if qty == movement.qty.unsigned_abs())
-    })
-    }
-
-    fn is_find(&self, movement: &Movement) -> bool {
-        let found = (names::shelf(&movement.store, &movement.item), movement.qty.unsigned_abs());
-        let is_alike = |act: &Act| matches!(*act, Act::Move { flow: Flow::Found, shelf, qty } if (Some(shelf), qty) == found);
-        movement.kind == MovementKind::Adjusted
-            && self.traffic.shop.reports.values().any(|it| is_alike(&it.act))
-    }
-
-    /// Whether a notice sets a delivery without a number beside an announced one. No report tells those from one delivery.
-    pub(super) fn is_of_unnumbered_delivery(&self, notice: &DeadLetterView) -> bool {
-        let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
-        let is_unannounced =
-            |member: &str| body[member].as_u64().is_some_and(|seq| self.unannounced.contains(&seq));
-        body["notice"] == "possible_double_receipt" && is_unannounced("earlierSeq") != is_unannounced("seq")
-    }
-
-    /// Whether a notice sets found goods beside a delivery. No report tells those from a delivery that was also adjusted in.
-    pub(super) fn is_of_found_goods(&self, notice: &DeadLetterView) -> bool {
-        let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
-        let is_find = |member: &str| body[member].as_u64().is_some_and(|seq| self.finds.contains(&seq));
-        (body["notice"] == "adjusted_before_receipt" && is_find("earlierSeq"))
-            || (body["notice"] == "adjusted_after_receipt" && is_find("seq"))
-    }
-
-    /// Whether a notice is about a surplus on a shelf whose reports are not all in. A count never finds one once they are.
-    pub(super) fn is_of_unreported_surplus(&self, notice: &DeadLetterView) -> bool {
-        let body: serde_json::Value = serde_json::from_slice(notice.body.as_bytes()).unwrap_or_default();
-        let item = body["itemId"].as_str().and_then(|item| item.parse().ok());
-        let shelf = item.and_then(|item| names::shelf(&notice.store, &item));
-        body["notice"] == "counted_before_receipt"
-            && shelf.is_some_and(|shelf| !self.traffic.shop.is_shelf_reported(shelf))
     }
 
     /// Checks every document, shelf and account once the day is over.

@@ -11,6 +11,7 @@ use holdfast_model::{
 
 use super::names::{self, euros, hold, line, lines, numbered, quantity, row};
 use crate::commands::{keyless, parsed};
+use crate::leader::start_at;
 use crate::shop::traffic::{StockTopic, Traffic};
 use crate::shop::world::act::{
     Act, Cancellation, DeliveryAct, Flow, OrderAct, Purchase, PurchaseKind, RefundTerms, Shipment, Supply,
@@ -31,7 +32,7 @@ pub fn atomic(commands: usize) -> Command {
 
 /// Sets up the catalog and the group of all stores, and then creates the rows in one atomic batch. Sending it again changes nothing.
 pub fn opening(traffic: &Traffic, version: u32) -> Vec<Request> {
-    let mut commands = vec![Command::RaiseModelVersion { to: version }];
+    let mut commands = start_at(version);
     for product in (0..ITEMS).map(Product::Item).chain([Product::Kit]) {
         let mut entry = CatalogItem::new(names::product(product));
         entry.codes.push((parsed(&names::gtin(product, false)), quantity(1)));

@@ -193,10 +193,6 @@ impl Shop {
         !self.is_reported(document) && reports.any(|it| fits(it) && self.documents_of(it).contains(&document))
     }
 
-    pub(in crate::shop) fn is_shelf_reported(&self, shelf: usize) -> bool {
-        self.shelf_backlog[shelf] == 0
-    }
-
     pub(in crate::shop) fn has_mistake(&self, document: u64) -> bool {
         self.has_outstanding(document, &|it| it.is_mistake)
     }

@@ -1,4 +1,4 @@
-//! The leader's admission: batches are split, and what is too large or would corrupt the state never reaches the log.
+//! The leader's admission: batches are split, and what is too large never reaches the log.
 
 mod stranded;
 mod workloads;
@@ -24,8 +24,8 @@ fn submit(leader: &mut Leader, batch: Vec<Command>) -> (Vec<Option<Refusal>>, us
     (replies.into_iter().map(|reply| reply.result.err()).collect(), entries)
 }
 
-fn with_kit_components(version: u32) -> Leader {
-    let mut leader = Leader::at_version(version);
+fn with_kit_components() -> Leader {
+    let mut leader = Leader::at_version(MODEL_VERSION);
     leader.stock(1, 960, PLENTY);
     leader
 }
@@ -70,20 +70,18 @@ fn the_largest_batch_of_plain_reservations_is_one_entry() {
 
 #[test]
 fn an_oversized_command_is_refused_without_an_entry_and_its_batch_goes_on() {
-    for version in [7, MODEL_VERSION] {
-        let mut leader = Leader::at_version(version);
-        leader.large_order(1000);
-        leader.prepare(kits());
-        let refusal = Some(Refusal::TooManyLines { got: 32_000, limit: 1000 });
-        assert_eq!(submit(&mut leader, vec![forced_edit(1, 32_000)]), (vec![refusal.clone()], 0));
-        let batch = vec![reserve_kits(2), forced_edit(1, 32_000), reserve_kits(3)];
-        assert_eq!(submit(&mut leader, batch), (vec![None, refusal, None], 2));
-    }
+    let mut leader = Leader::at_version(MODEL_VERSION);
+    leader.large_order(1000);
+    leader.prepare(kits());
+    let refusal = Some(Refusal::TooManyLines { got: 32_000, limit: 1000 });
+    assert_eq!(submit(&mut leader, vec![forced_edit(1, 32_000)]), (vec![refusal.clone()], 0));
+    let batch = vec![reserve_kits(2), forced_edit(1, 32_000), reserve_kits(3)];
+    assert_eq!(submit(&mut leader, batch), (vec![None, refusal, None], 2));
 }
 
 #[test]
 fn an_atomic_batch_is_refused_whole_unless_it_is_a_retry() {
-    let mut leader = with_kit_components(7);
+    let mut leader = with_kit_components();
     leader.prepare(kits());
     let batch = atomic((0..100).map(reserve_kits));
     let (mut refusals, entries) = submit(&mut leader, batch.clone());
@@ -100,7 +98,7 @@ fn an_atomic_batch_is_refused_whole_unless_it_is_a_retry() {
 
 #[test]
 fn an_entry_in_flight_delays_requests_but_never_refuses_them() {
-    let leader = with_kit_components(MODEL_VERSION);
+    let leader = with_kit_components();
     let mut earlier = Admission::new(&leader.inventory, None, &[]);
     assert_eq!(earlier.admit(&leader.requests(kits())), Verdict::Admit(15));
     let in_flight = [Arc::new(earlier.into_footprint())];
@@ -113,7 +111,7 @@ fn an_entry_in_flight_delays_requests_but_never_refuses_them() {
 
 #[test]
 fn an_order_takes_a_hundred_deposits_and_can_still_end() {
-    let mut leader = with_kit_components(MODEL_VERSION);
+    let mut leader = with_kit_components();
     let deposit = |n| with(pay(0, n), |options| options.partial = true);
     leader.prepare([checkout(0, [line(0, 0, 1).into()])]);
     assert_eq!(submit(&mut leader, (0..100).map(deposit).collect()).0, vec![None; 100]);
@@ -122,11 +120,9 @@ fn an_order_takes_a_hundred_deposits_and_can_still_end() {
 }
 
 #[test]
-fn from_version_8_an_entry_expires_a_bounded_number_of_lines() {
-    for (version, expired) in [(7, 15_000), (8, 5000)] {
-        let mut leader = with_kit_components(version);
-        leader.prepare((0..30).map(|n| reserve(n, (0..500).map(|of| line(0, of, 1)))));
-        let tick = Entry { stamp: ClusterTime(100_000), utc_offset_ms: None, requests: Vec::new() };
-        assert_eq!(leader.inventory.apply(&tick).records.len(), expired);
-    }
+fn an_entry_expires_a_bounded_number_of_lines() {
+    let mut leader = with_kit_components();
+    leader.prepare((0..30).map(|n| reserve(n, (0..500).map(|of| line(0, of, 1)))));
+    let tick = Entry { stamp: ClusterTime(100_000), utc_offset_ms: None, requests: Vec::new() };
+    assert_eq!(leader.inventory.apply(&tick).records.len(), 5000);
 }

@@ -1,14 +1,15 @@
-//! Cancelling a transfer whose source row was removed before its receipt was reversed.
+//! Cancelling a transfer whose source row was removed before its receipt was reversed. Entries of model version 7 strand its units,
+//! and the raise restores them.
 
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    CatalogItem, Command, CompactReplay, HoldId, Inventory, MovementKind, Quantity, Refusal, Replay, Reverse,
-    RowKey, STRANDED_UNITS, TransferId,
+    Command, CompactReplay, HoldId, Inventory, MODEL_VERSION, MovementKind, Replay, Reverse, STRANDED_UNITS,
+    TransferId, VERSION_10,
 };
 
 use super::submit;
-use super::workloads::{Leader, atomic, item, line, store, uuid, with};
+use super::workloads::{Leader, item, line, store, uuid, with};
 
 fn create(at: u64, opening: u64) -> Command {
     Command::CreateSku { store: store(at), item: item(0), opening }
@@ -74,37 +75,21 @@ fn assert_source_has(leader: &mut Leader, on_hand: i64, is_blocked: bool) {
 }
 
 #[test]
-fn version_8_creates_the_source_row_again() {
+fn a_cancellation_creates_the_source_row_again() {
     for is_blocked in [false, true] {
-        let (mut leader, batch) = received(8, is_blocked);
+        let (mut leader, batch) = received(MODEL_VERSION, is_blocked);
         assert_eq!(submit(&mut leader, batch), (vec![None; 3], 1));
         assert_source_has(&mut leader, 5, is_blocked);
     }
 }
 
 #[test]
-fn a_version_7_leader_refuses_the_cancellation_until_the_row_exists() {
-    let (mut leader, batch) = received(7, false);
-    let unknown =
-        Some(Refusal::UnknownItem { rows: vec![RowKey { store: store(0), item: item(0) }], omitted: 0 });
-    let (refusals, entries) = submit(&mut leader, atomic(batch.clone()));
-    assert_eq!((&refusals[3], entries), (&unknown, 0));
-    assert_eq!(submit(&mut leader, batch.clone()).0, [None, None, unknown]);
-    assert_eq!(submit(&mut leader, vec![create(0, 0), batch[2].clone()]).0, [None, None]);
-    assert_source_has(&mut leader, 5, false);
-}
-
-#[test]
-fn stranded_units_load_and_are_kept_until_version_8_restores_them() {
+fn stranded_units_load_and_the_raise_restores_them() {
     for is_blocked in [false, true] {
         let (mut leader, batch) = received(7, is_blocked);
         leader.prepare(batch);
         assert_eq!(restart_and_audit(&mut leader), [STRANDED_UNITS].into());
-        assert_eq!(
-            submit(&mut leader, vec![create(0, 0)]).0,
-            [Some(Refusal::ModelVersion { current: 7, supported: 8 })]
-        );
-        leader.prepare([Command::RaiseModelVersion { to: 8 }]);
+        leader.prepare([Command::RaiseModelVersion { to: VERSION_10 }]);
         assert_source_has(&mut leader, 5, is_blocked);
     }
 }
@@ -115,7 +100,7 @@ fn a_row_that_was_created_again_gets_its_units_unless_its_stock_was_stated() {
         let (mut leader, batch) = received(7, is_blocked);
         leader.prepare(batch.into_iter().chain([create(0, opening)]));
         assert_eq!(restart_and_audit(&mut leader), [STRANDED_UNITS].into());
-        leader.prepare([Command::RaiseModelVersion { to: 8 }]);
+        leader.prepare([Command::RaiseModelVersion { to: VERSION_10 }]);
         assert_source_has(&mut leader, on_hand, is_blocked);
     }
 }
@@ -127,30 +112,7 @@ fn a_row_that_was_created_and_removed_again_gets_its_units() {
         let remove = batch[0].clone();
         leader.prepare(batch.into_iter().chain([create(0, 0), remove]));
         assert_eq!(restart_and_audit(&mut leader), [STRANDED_UNITS].into());
-        leader.prepare([Command::RaiseModelVersion { to: 8 }]);
+        leader.prepare([Command::RaiseModelVersion { to: VERSION_10 }]);
         assert_source_has(&mut leader, 5, is_blocked);
     }
-}
-
-#[test]
-fn an_atomic_batch_can_create_the_row_and_cancel_at_version_7() {
-    let (mut leader, mut batch) = received(7, false);
-    let cancel = batch.pop().unwrap();
-    leader.prepare(batch);
-    assert_eq!(submit(&mut leader, atomic([create(0, 0), cancel])).0, [None, None, None]);
-    assert_source_has(&mut leader, 5, false);
-}
-
-#[test]
-fn an_item_with_stranded_units_cannot_become_a_kit() {
-    let (mut leader, batch) = received(7, false);
-    leader.prepare(batch.into_iter().chain([Command::RetireSku {
-        store: store(1),
-        item: item(0),
-        remove: true,
-    }]));
-    let mut kit = CatalogItem::new(item(0));
-    kit.components = vec![(item(1), Quantity::ONE)];
-    let refusals = submit(&mut leader, vec![Command::PutCatalogItem(Box::new(kit))]).0;
-    assert_eq!(refusals, [Some(Refusal::ModelVersion { current: 7, supported: 8 })]);
 }
