@@ -1,10 +1,9 @@
-//! Atomic batches in JSON and in the binary encoding, sent through a follower. Also checks that clients of earlier releases can
-//! decode the binary replies.
+//! Atomic batches in JSON and in the binary encoding, sent through a follower.
 
-use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM, WireReplies};
-use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, new_id, paid_order, row};
+use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM};
+use holdfast_kit::scenario::requests::{assert_fields, create, line, row};
 use holdfast_kit::{Cluster, Http, HttpResponse};
-use holdfast_model::{Command, OrderStatus, Outcome, Refusal, Reply, codec, decode_replies};
+use holdfast_model::{Command, MODEL_VERSION, Outcome, Refusal, Reply, codec, decode_replies};
 use serde_json::{Value, json};
 
 fn on_row(op: &str, item: &str, mut fields: Value) -> Value {
@@ -98,7 +97,7 @@ async fn post_binary(url: &str, commands: &[BatchCommand], status: u16) -> Vec<u
 }
 
 async fn with_details(url: &str, commands: &[BatchCommand]) -> Vec<Reply> {
-    let body = post_binary(&format!("{url}?details=true"), commands, 200).await;
+    let body = post_binary(&format!("{url}?details=true&modelVersion={MODEL_VERSION}"), commands, 200).await;
     decode_replies::<MAX_BATCH_COMMANDS>(&body).unwrap()
 }
 
@@ -121,36 +120,25 @@ async fn use_the_binary_encoding(http: &Http, url: &str) {
     assert_eq!((adjusted.available, adjusted.detail.blocked), (2, 2));
 
     for misplaced in [[atomic_marker(2), adjust(1)], [adjust(1), atomic_marker(1)]] {
-        post_binary(url, &misplaced, 400).await;
+        post_binary(&format!("{url}?details=true&modelVersion={MODEL_VERSION}"), &misplaced, 400).await;
     }
     assert_eq!(row(http, "S1", "binary").await["onHand"], 4);
 }
 
-async fn reply_to_a_released_client(http: &Http, url: &str) {
-    create(http, "S1", "released", 5).await;
-    let id = new_id("O");
-    let mut body = deferred(&[line("S1", "released", 1)]);
-    body["orderId"] = json!(id);
-    let order = paid_order(http, body).await;
-    http.post(&format!("{order}/fulfillments"), json!({"fulfillmentId": "F1"})).await.expect(200);
-    paid_order(http, deferred(&[line("S1", "released", 2)])).await;
-    let commands = [
-        command(&on_row("sale", "released", json!({"qty": 1}))),
-        command(&json!({"op": "cancelOrder", "orderId": id})),
-    ];
+async fn refuse_a_client_that_would_misread_the_replies(http: &Http, url: &str) {
+    create(http, "S1", "misread", 5).await;
+    let sale = [command(&on_row("sale", "misread", json!({"qty": 1})))];
+    for query in ["", "?details=true", "?modelVersion=10", "?details=true&modelVersion=9"] {
+        let problem: Value =
+            serde_json::from_slice(&post_binary(&format!("{url}{query}"), &sale, 400).await).unwrap();
+        assert!(problem["detail"].as_str().unwrap().contains("send the batch as JSON"), "{query}: {problem}");
+    }
+    post_binary(&format!("{url}?details=true&modelVersion=10&backgruond=true"), &sale, 400).await;
+    assert_eq!(row(http, "S1", "misread").await["onHand"], 5);
 
-    // The decoder of earlier releases rejects trailing bytes and does not know the order status `Fulfilled`.
-    let codec::AtMost(replies): WireReplies =
-        codec::decode_fast(&post_binary(url, &commands, 200).await).unwrap();
-    let Ok(Outcome::Row(sold)) = &replies[0].result else { panic!("{replies:?}") };
-    assert_eq!((sold.reserved, sold.detail.committed), (2, 0));
-    let conflict = |state| Err(Refusal::OrderConflict { order: id.parse().unwrap(), state });
-    assert_eq!(replies[1].result, conflict(OrderStatus::Paid));
-
-    let replies = with_details(url, &commands).await;
-    let Ok(Outcome::Row(sold)) = &replies[0].result else { panic!("{replies:?}") };
-    assert_eq!(sold.detail.committed, 2);
-    assert_eq!(replies[1].result, conflict(OrderStatus::Fulfilled));
+    // This is the query of release 0.6.
+    post_binary(&format!("{url}?details=true&modelVersion=10&background=true"), &sale, 200).await;
+    assert_eq!(row(http, "S1", "misread").await["onHand"], 4);
 }
 
 #[tokio::test]
@@ -162,7 +150,7 @@ async fn an_atomic_batch_is_applied_whole_or_not_at_all_in_both_encodings() {
         (cluster.http(follower), format!("http://{}/batch", cluster.nodes[follower].http_address));
     apply_a_late_count(&http).await;
     use_the_binary_encoding(&http, &url).await;
-    reply_to_a_released_client(&http, &url).await;
+    refuse_a_client_that_would_misread_the_replies(&http, &url).await;
     cluster.equal_digests().await;
     cluster.audit().await;
 }

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use holdfast_kit::{Cluster, Link, Stream, Sync, WAIT_LIMIT, eventually};
-use holdfast_sdk::api::NewHold;
+use holdfast_sdk::api::NewSourcedHold;
 use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};
 
@@ -93,13 +93,13 @@ async fn requests_fail_over_from_a_paused_leader_as_soon_as_a_new_one_is_elected
     let leader = cluster.leader().await;
     cluster.nodes[leader].signal("STOP").await;
 
-    let hold = || serde_json::from_value::<NewHold>(one_unit()).unwrap();
+    let hold = || serde_json::from_value::<NewSourcedHold>(one_unit()).unwrap();
     let follower = cluster.http((leader + 1) % 3);
     let writes = async {
         tokio::join!(
-            plain.hold(hold()),
-            fast_path.hold(hold()),
-            coalesced.place_order(serde_json::from_value(one_unit()).unwrap()),
+            plain.hold_sourced(hold()),
+            fast_path.hold_sourced(hold()),
+            coalesced.check_out(serde_json::from_value(one_unit()).unwrap()),
             follower.post_with_key("/holds", "forwarded", one_unit()),
         )
     };

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use base64::prelude::{BASE64_STANDARD, Engine};
 use futures_util::future::join_all;
 use holdfast_api::time;
 use holdfast_kit::{Cluster, Http, Sync, eventually};
@@ -325,7 +324,7 @@ async fn deliver(sync: &Http, reports: &[Report], shop: &mut Shop) {
         Some(sync.post(&path, json!(events)).await).filter(|response| response.status != 503)
     });
     response.await.expect(200);
-    // An event that was not booked would be a dead letter, which fails `check_dead_letters`.
+    // An event that was not booked would be a dead letter, which fails the test at its end.
     for report in reports {
         assert_eq!(shop.acknowledge(report, Response::Booked { seq: 0, has_conflict: false }), Ok(()));
     }
@@ -401,39 +400,8 @@ async fn run_day(day: Day) -> Shop {
         });
         assert_eq!(synced.await["onHand"], *units);
     }
-    check_dead_letters(&node).await;
+    assert_eq!(node.get("/dead-letters").await.expect(200).body["deadLetters"], json!([]));
     office.cluster.equal_digests().await;
     office.cluster.audit().await;
     traffic.shop
-}
-
-/// Every event must be booked. A notice may only set a till's unnumbered delivery beside a transfer, or found units beside a receipt.
-async fn check_dead_letters(node: &Http) {
-    let page = node.get("/dead-letters").await.expect(200).body;
-    assert_eq!(page["next"], Value::Null);
-    for letter in page["deadLetters"].as_array().unwrap() {
-        let text = |field: &str| letter[field].as_str().unwrap();
-        assert_eq!(text("kind"), "NOTICE", "{letter}");
-        let body: Value =
-            serde_json::from_slice(&BASE64_STANDARD.decode(text("bodyBase64")).unwrap()).unwrap();
-        let history = format!("/inventory/{}/items/{}/movements?limit=1", text("storeId"), text("itemId"));
-        let mut movements = Vec::new();
-        for seq in ["earlierSeq", "seq"].map(|field| body[field].as_u64().unwrap()) {
-            let mut found = node.get(&format!("{history}&before={}", seq + 1)).await.expect(200).body;
-            movements.push(found["movements"][0].take());
-        }
-        let is_justified = match text("cause") {
-            "possible_double_receipt" => {
-                movements.iter().filter(|it| it["transferId"].is_string()).count() == 1
-            }
-            "adjusted_before_receipt" => {
-                movements[0]["kind"] == "ADJUSTED" && movements[0]["qty"].as_i64() > Some(0)
-            }
-            "adjusted_after_receipt" => {
-                movements[1]["kind"] == "ADJUSTED" && movements[1]["qty"].as_i64() > Some(0)
-            }
-            _ => false,
-        };
-        assert!(is_justified, "{letter}");
-    }
 }

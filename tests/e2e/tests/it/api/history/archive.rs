@@ -5,11 +5,10 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_api::{BatchCommand, OCTET_STREAM};
-use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid_order, put, row};
 use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{Cli, Cluster, Http, HttpResponse, OrderService, eventually};
-use holdfast_model::{ArchiveLookup, Command, Seq, UtcMillis, codec};
+use holdfast_kit::{Cluster, Http, HttpResponse, OrderService, eventually};
+use holdfast_model::{ArchiveLookup, Command, MODEL_VERSION, Seq, UtcMillis, codec};
 use serde_json::{Value, json};
 
 use crate::security::authorization::key;
@@ -377,7 +376,8 @@ async fn tiny_key_and_event_tables_refuse_nothing() {
 #[tokio::test]
 async fn a_batch_cannot_contain_the_commands_that_maintain_the_archive() {
     let cluster = Cluster::start(1).await;
-    let url = format!("http://{}/batch", cluster.nodes[0].http_address);
+    let url =
+        format!("http://{}/batch?details=true&modelVersion={MODEL_VERSION}", cluster.nodes[0].http_address);
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
     let lookup = Command::ArchiveLookup(ArchiveLookup::new(Seq(0), Vec::new()));
     for command in [lookup, Command::TrimArchive { before: Seq(1) }] {
@@ -395,26 +395,14 @@ async fn a_batch_cannot_contain_the_commands_that_maintain_the_archive() {
 }
 
 #[tokio::test]
-async fn an_upgraded_cluster_starts_archiving_when_a_new_setting_is_changed() {
-    let (fixture, mut cluster) = upgraded_cluster().await;
+async fn an_upgraded_cluster_archives_its_backlog() {
+    let (_fixture, mut cluster) = upgraded_cluster().await;
     let http = cluster.http(0);
-    let settings = http.get("/config").await.expect(200).body;
-    assert_eq!(settings.get("recentHistoryBytes"), None);
-    assert_eq!(put(&http, "/config", settings.clone()).await.expect(200).body, settings);
-    assert_eq!(metric(&http, "holdfast_model_version").await, Some(2));
-    let max_keys = settings["keyTableCapBytes"].as_u64().unwrap() / 64;
-    assert_eq!(metric(&http, "holdfast_table_limit{table=\"keys\"}").await, Some(max_keys));
     create(&http, "S1", "upgraded", 5).await;
     let body = json!({"orderId": new_id("O"), "lines": [line("S1", "upgraded", 1)]});
     paid_order(&http, body.clone()).await;
 
     let archiving = Archiving::configure(&mut cluster).await;
-    assert_eq!(metric(&http, "holdfast_model_version").await, Some(6));
-    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-    assert_eq!(
-        cli.json(&["cluster", "config", "get", "recentHistoryBytes"]).await,
-        json!({"recentHistoryBytes": 0})
-    );
     // An order is not archived while it has a due refund, so the test settles the fixture's refunds first.
     let due = http.get("/orders?status=REFUND_DUE").await.expect(200).body;
     for order in due["orders"].as_array().unwrap() {

@@ -35,10 +35,11 @@ async fn the_progress_stream_the_sdk_and_the_cli_return_the_same_audit_report() 
         json!([audit["seq"], audit["rows"], audit["holds"], audit["movements"], audit["violations"]])
     };
     let expected = json!([BATCH_COMMANDS + 1, 1, BATCH_COMMANDS, BATCH_COMMANDS + 1, []]);
-    for path in ["/audit", "/audit?progress=false", "/audit?ignored=1"] {
+    for path in ["/audit", "/audit?progress=false"] {
         assert_eq!(findings(&http.get(path).await.expect(200).body), expected, "{path}");
     }
     http.get("/audit?progress=perhaps").await.expect(400);
+    http.get("/audit?porgress=true").await.expect(400);
 
     let streamed = http.get("/audit?progress=true").await.expect(200);
     assert_eq!(streamed.header("content-type"), "application/x-ndjson");

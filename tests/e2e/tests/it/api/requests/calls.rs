@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
 use holdfast_api::{
-    CALLS_PATH, ConfirmHold, NewHold, OCTET_STREAM, ReleaseHold, WireAnswer, WireCall, WireCalls,
+    CALLS_PATH, HoldConfirmation, NewSourcedHold, OCTET_STREAM, ReleaseHold, WireAnswer, WireCall, WireCalls,
 };
 use holdfast_kit::{Cluster, OrderService};
 use holdfast_model::{HoldId, codec};
@@ -95,22 +95,21 @@ async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
     let node = cluster.leader_http().await;
     node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 60})).await.expect(201);
     let plain = Client::new(cluster.nodes.iter().map(|node| &node.http_address), Options::default()).unwrap();
-    let coalescing = plain.gathered();
+    let coalescing = plain.with_coalescing();
     let hold = |qty: u64| {
         let id = HoldId::from_uuid(Uuid::now_v7());
         let body =
             json!({"holdId": id, "owner": "cart", "lines": [{"storeId": "S1", "itemId": "A", "qty": qty}]});
-        (id, serde_json::from_value::<NewHold>(body).unwrap())
+        (id, serde_json::from_value::<NewSourcedHold>(body).unwrap())
     };
-    let (whole, released) =
-        (ConfirmHold { lines: None, reacquire: false }, ReleaseHold { lines: None, reason: None });
+    let (whole, released) = (HoldConfirmation::new(), ReleaseHold { lines: None, reason: None });
     join_all((0..50).map(async |number| {
         let (id, body) = hold(1);
         // A retry through the plain client returns the same hold as the coalesced request.
-        let held = coalescing.hold(body.clone()).await.unwrap();
-        assert_eq!(held, plain.hold(body).await.unwrap());
+        let held = coalescing.hold_sourced(body.clone()).await.unwrap();
+        assert_eq!(held, plain.hold_sourced(body).await.unwrap());
         let ended = match number % 2 {
-            0 => (coalescing.confirm(id, &whole).await, plain.confirm(id, &whole).await),
+            0 => (coalescing.confirm_hold(id, &whole).await, plain.confirm_hold(id, &whole).await),
             _ => (coalescing.release(id, &released).await, plain.release(id, &released).await),
         };
         assert_eq!(ended.0.unwrap(), ended.1.unwrap());
@@ -118,8 +117,8 @@ async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
     .await;
     let (id, too_much) = hold(36);
     for (one, other) in [
-        (coalescing.hold(too_much.clone()).await, plain.hold(too_much).await),
-        (coalescing.confirm(id, &whole).await, plain.confirm(id, &whole).await),
+        (coalescing.hold_sourced(too_much.clone()).await, plain.hold_sourced(too_much).await),
+        (coalescing.confirm_hold(id, &whole).await, plain.confirm_hold(id, &whole).await),
     ] {
         assert_eq!(one.unwrap_err().problem(), other.unwrap_err().problem());
     }

@@ -1,7 +1,7 @@
 //! Unicode IDs through the SDK, the CLI and the order service.
 
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_api::{Adjust, NewSku, Record, Reserve, Row, path_segment};
+use holdfast_api::{Adjustment, NewSku, Record, Reserve, Row, path_segment};
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::unicode::{create_row, hashed, ids, longest_id};
 use holdfast_kit::{Cli, Cluster, OrderService, Refunder, WAIT_LIMIT, eventually};
@@ -13,14 +13,14 @@ use serde_json::json;
 async fn the_sdk_encodes_ids_in_every_path_and_query() {
     let cluster = Cluster::start(1).await;
     let direct = Client::new(cluster.endpoints(), Options::default()).unwrap();
-    let adjust: Adjust = serde_json::from_value(json!({"delta": 1, "reason": "found"})).unwrap();
+    let adjust: Adjustment = serde_json::from_value(json!({"delta": 1, "reason": "found"})).unwrap();
     let reserve: Reserve = serde_json::from_value(json!({"qty": 2})).unwrap();
     for id in ids() {
         let (store, item) = (StoreId::new(&id).unwrap(), ItemId::new(&id).unwrap());
         let new_row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 10 };
         direct.create_sku(&new_row).await.unwrap();
         for client in [direct.clone(), direct.with_coalescing()] {
-            client.adjust(&store, &item, &adjust).await.unwrap();
+            client.adjust_row(&store, &item, &adjust).await.unwrap();
             client.reserve(&store, &item, reserve.clone()).await.unwrap();
         }
         let row = direct.row(&store, &item).await.unwrap();

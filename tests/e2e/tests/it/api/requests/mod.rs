@@ -5,5 +5,6 @@ pub mod client_ids;
 pub mod extreme_values;
 pub mod generated_ids;
 pub mod json_bodies;
-pub mod quoted_keys;
+pub mod query_parameters;
+mod quoted_keys;
 pub mod unicode_ids;

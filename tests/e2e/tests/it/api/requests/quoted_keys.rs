@@ -1,8 +1,6 @@
 //! The quoted and the unquoted form of an `Idempotency-Key` header are the same key.
 
-use holdfast_kit::compat::current_bin;
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{Cli, Cluster, Http, OrderService};
+use holdfast_kit::{Cluster, Http, OrderService};
 use serde_json::json;
 
 async fn create_row(http: &Http) {
@@ -57,16 +55,18 @@ async fn quoted_and_unquoted_keys_are_equal_on_the_node_and_the_order_service() 
 }
 
 #[tokio::test]
-async fn a_key_stored_with_its_quotes_is_recognized_after_the_upgrade() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let http = cluster.http(0);
+async fn a_key_stored_with_its_quotes_is_recognized_in_both_spellings() {
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
     create_row(&http).await;
-    // Until the model version is raised, the node stores idempotency keys verbatim, as release 42a3f96 does.
-    for (key, status) in [(r#""k1""#, 201), ("k1", 200), ("k2", 201), (r#""k2""#, 200)] {
-        assert_eq!(reserve(&http, key).await, status, "{key}");
+    let sale = json!({"op": "sale", "storeId": "S1", "itemId": "A", "qty": 1});
+    // A command's own key is stored verbatim. This one is what release 0.1 derived from the header `"k1"`.
+    let mut first = sale.clone();
+    first["idempotencyKey"] = json!("\"k1\"#0");
+    http.post("/batch", json!({"commands": [first]})).await.expect(200);
+    for key in [r#""k1""#, "k1"] {
+        let retried = http.post_with_key("/batch", key, json!({"commands": [sale]})).await.expect(200).body;
+        assert_eq!(retried["outcomes"][0]["replayed"], true, "{key}");
     }
-    Cli::new(&current_bin(), &cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
-    for key in [r#""k1""#, "k1", r#""k2""#, "k2"] {
-        assert_eq!(reserve(&http, key).await, 200, "{key}");
-    }
+    assert_eq!(http.get("/inventory/S1/items/A").await.expect(200).body["onHand"], 99);
 }

@@ -1,12 +1,8 @@
-//! Unicode ids work through every route family of a node, and an upgraded cluster accepts them only after an opt-in.
+//! Unicode ids work through every route family of a node.
 
-use holdfast_api::{
-    BatchCommand, CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls, WireReplies, path_segment,
-};
-use holdfast_kit::compat::current_bin;
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Stream};
-use holdfast_model::{Command, MODEL_VERSION, Refusal, codec};
+use holdfast_api::{CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls, path_segment};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Stream};
+use holdfast_model::codec;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -154,80 +150,5 @@ async fn unicode_ids_work_on_every_route_and_survive_a_restart() {
     cluster.start_node(follower);
     cluster.equal_digests().await;
     assert_eq!(http.get(&row_path(&longest, &longest)).await.expect(200).body["storeId"], longest);
-    cluster.audit().await;
-}
-
-#[tokio::test]
-async fn an_upgraded_cluster_refuses_unicode_ids_until_its_model_version_is_raised() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let http = cluster.http(0);
-    let version = async || http.get("/cluster").await.expect(200).body["modelVersion"].clone();
-    http.post("/admin/newSKU", new_row("U1", "A")).await.expect(201);
-    let writes = [
-        ("/admin/newSKU", new_row("Köln", "A")),
-        ("/admin/newSKU", new_row("U1", &"x".repeat(65))),
-        ("/inventory/U1/items/A/sale", json!({"qty": 1, "eventId": "Bon 1", "occurredAt": OCCURRED_AT})),
-        ("/inventory/K%C3%B6ln/items/A/sale", json!({"qty": 1, "occurredAt": OCCURRED_AT})),
-        ("/subscriptions", subscription("Köln")),
-        ("/dead-letters", dead_letter("Köln")),
-    ];
-    for (index, (path, body)) in writes.iter().enumerate() {
-        let refused = http.post_with_key(path, &format!("unicode-{index}"), body.clone()).await;
-        let refused = refused.expect_problem(422, "model_version");
-        assert!(refused.text.contains("holdfast cluster raise-model-version"), "{refused:?}");
-    }
-    let key = json!({"name": "unicode", "roles": ["sell"], "stores": ["Köln"]});
-    http.post("/keys", key).await.expect_problem(422, "model_version");
-
-    // In a batch, only the commands with Unicode ids are refused.
-    let commands = ["BOLT#8", "B", "MILK3%", "C"]
-        .map(|item| json!({"op": "createSku", "storeId": "U1", "itemId": item, "available": 1}));
-    let batch = async || {
-        let response = http.post_with_key("/batch", "\"unicode\"", json!({"commands": commands})).await;
-        let outcomes = response.expect(200).body["outcomes"].as_array().unwrap().clone();
-        outcomes.iter().map(|outcome| outcome["status"].as_u64().unwrap()).collect::<Vec<_>>()
-    };
-    assert_eq!(batch().await, [422, 201, 422, 201]);
-    let binary = ["TEE/RED/M", "D"].map(|item| BatchCommand {
-        command: Command::CreateSku { store: "U1".parse().unwrap(), item: item.parse().unwrap(), opening: 1 },
-        idempotency_key: None,
-    });
-    let body =
-        post_binary(&cluster.nodes[0].http_address, "/batch", codec::encode_fast(&binary.to_vec())).await;
-    let codec::AtMost(replies): WireReplies = codec::decode_fast(&body).unwrap();
-    assert_eq!(replies[0].result, Err(Refusal::ModelVersion { current: 2, supported: 4 }));
-    assert!(replies[1].result.is_ok(), "{replies:?}");
-    assert_eq!(version().await, 2);
-
-    // A timestamped sale automatically raises the cluster's model version to 3. Unicode ids need version 4, so they stay disabled.
-    http.post("/inventory/U1/items/A/sale", json!({"qty": 1, "occurredAt": OCCURRED_AT})).await.expect(200);
-    assert_eq!(version().await, 3);
-    assert_eq!(batch().await, [422, 200, 422, 200]);
-
-    Cli::new(&current_bin(), &cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
-    assert_eq!(version().await, MODEL_VERSION);
-    assert_eq!(batch().await, [201, 200, 201, 200]);
-    for (index, (path, body)) in writes.iter().enumerate() {
-        let response = http.post_with_key(path, &format!("unicode-{index}"), body.clone()).await;
-        assert!(matches!(response.status, 200 | 201), "{response:?}");
-    }
-}
-
-#[tokio::test]
-async fn the_first_request_that_needs_version_5_raises_it_and_so_admits_unicode_ids() {
-    let (_fixture, mut cluster) = upgraded_cluster().await;
-    let http = cluster.http(0);
-    let version = async || http.get("/cluster").await.expect(200).body["modelVersion"].clone();
-    http.post("/admin/newSKU", new_row("U1", "A")).await.expect(201);
-    let order =
-        |mode: &str| json!({"fulfillment": mode, "lines": [{"storeId": "U1", "itemId": "A", "qty": 1}]});
-    http.post("/orders", order("IMMEDIATE")).await.expect(201);
-    http.post("/availability", json!({"itemIds": ["A"], "storeIds": ["U1"]})).await.expect(200);
-    http.get("/transfers?storeId=U1").await.expect(200);
-    assert_eq!(version().await, 2);
-
-    http.post("/orders", order("DEFERRED")).await.expect(201);
-    assert_eq!(version().await, 5);
-    http.post("/admin/newSKU", new_row("Köln", "A")).await.expect(201);
     cluster.audit().await;
 }

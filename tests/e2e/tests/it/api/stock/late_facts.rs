@@ -243,7 +243,7 @@ async fn a_refusal_reports_the_current_status_of_the_hold() {
     shop.create("A", 10).await;
     let sdk = holdfast_sdk::Client::new([&shop.cluster.nodes[0].http_address], Default::default())
         .unwrap()
-        .gathered();
+        .with_coalescing();
     for (ttl_seconds, code) in [(600, "hold_released"), (2, "hold_expired")] {
         let id = format!("H-{}", uuid::Uuid::now_v7());
         let hold = format!("/holds/{id}");
@@ -265,8 +265,9 @@ async fn a_refusal_reports_the_current_status_of_the_hold() {
         let extend = shop.node.post(&format!("{hold}/extend"), json!({"ttlSeconds": 5})).await.body;
         let batch =
             shop.node.post("/batch", json!({"commands": [{"op": "confirm", "holdId": id}]})).await.body;
-        let whole = holdfast_api::ConfirmHold { lines: None, reacquire: false };
-        let Err(holdfast_sdk::Error::Refused(coalesced)) = sdk.confirm(id.parse().unwrap(), &whole).await
+        let whole = holdfast_api::HoldConfirmation::new();
+        let Err(holdfast_sdk::Error::Refused(coalesced)) =
+            sdk.confirm_hold(id.parse().unwrap(), &whole).await
         else {
             panic!("the confirmation is refused")
         };

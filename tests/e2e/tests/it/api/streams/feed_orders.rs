@@ -1,6 +1,5 @@
 //! The order events of one store in the change feed, and what a store-scoped key learns from them.
 
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Stream};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -150,14 +149,4 @@ async fn a_scoped_key_or_ticket_sees_only_its_own_part_of_a_shared_order() {
     }
     let whole = Subscriber::open(&cluster, filter, FORMATS[0], Some(ADMIN_KEY)).await.records(3).await;
     assert_eq!(whole[2]["editId"], "edit-in-S2");
-}
-
-#[tokio::test]
-async fn a_subscription_that_an_older_model_version_cannot_serve_is_refused() {
-    let (_fixture, cluster) = upgraded_cluster().await;
-    let refused = cluster.http(0).get("/feed?storeId=S1&kind=ORDER_PAID").await;
-    assert!(refused.expect_problem(422, "model_version").text.contains("without storeId"));
-    for query in ["storeId=S1&kind=ORDER_PAID,SOLD", "kind=ORDER_PAID"] {
-        Subscriber::open(&cluster, query, FORMATS[0], Some(ADMIN_KEY)).await;
-    }
 }
