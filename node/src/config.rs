@@ -137,6 +137,11 @@ settings! {
     /// Interval between comparisons of this node's state digest with the other members', in milliseconds; 0 disables the check
     /// [default: 10000]
     [value_name = "MS"] compare_every_ms: u64 = "HOLDFAST_COMPARE_EVERY_MS";
+    /// Keep the cluster at its model version after an upgrade, so that it can be rolled back to the previous release. Without this
+    /// on any node, the leader raises the version a minute after every member runs this release [default: false]
+    [value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"] hold_model_version: bool = "HOLDFAST_HOLD_MODEL_VERSION";
+    /// Shortens that minute, for tests
+    [hide = true] raise_model_version_after: String = "HOLDFAST_RAISE_MODEL_VERSION_AFTER";
     /// Request timeout, in milliseconds [default: 5000]
     [value_name = "MS"] request_timeout_ms: u64 = "HOLDFAST_REQUEST_TIMEOUT_MS";
     /// How long the node waits for in-flight requests at shutdown, in milliseconds [default: 5000]
@@ -243,7 +248,13 @@ impl Config {
             in_range("read_lease_ms", settings.read_lease_ms.unwrap_or(0), 0, timing.election_max_ms / 2)?;
         let compare_every_ms =
             in_range("compare_every_ms", settings.compare_every_ms.unwrap_or(10_000), 0, 86_400_000)?;
+        let raise_after =
+            humantime::parse_duration(settings.raise_model_version_after.as_deref().unwrap_or("1m"))
+                .map_err(|error| {
+                    ConfigError(format!("raise_model_version_after is not a duration: {error}"))
+                })?;
         let replica = Options {
+            raise_model_version_after: (settings.hold_model_version != Some(true)).then_some(raise_after),
             compare_every: (compare_every_ms > 0).then(|| Duration::from_millis(compare_every_ms)),
             me,
             listen: listen_peer.to_string(),

@@ -2,7 +2,10 @@
 
 /// The highest model version that this release supports. Version 2 adds API keys, and version 4 Unicode ids. `Rules` has the changes
 /// to existing commands, and [`crate::Properties::model_version`] the version that adds each command.
-pub const MODEL_VERSION: u32 = 10;
+pub const MODEL_VERSION: u32 = 11;
+
+/// The lowest model version at which a leader serves requests. Older rules only replay.
+pub const LOWEST_SERVED_VERSION: u32 = 10;
 
 /// The first model version of release 0.6.
 pub const VERSION_10: u32 = 10;
@@ -10,7 +13,7 @@ pub const VERSION_10: u32 = 10;
 /// The first model version of release 0.5.
 pub const VERSION_9: u32 = 9;
 
-/// The first model version to which only an operator raises a cluster.
+/// The first model version of release 0.4.
 pub const VERSION_8: u32 = 8;
 
 /// The first model version with command options, reversals, and store events that name a document.
@@ -182,4 +185,6 @@ rules! {
     unpaid_orders_kept: 10,
     /// The movements of a weighed line, and of the lines that an edit leaves unchanged, have reasons of their own.
     edits_explained: 10,
+    /// A receipt that may have been booked twice raises no notice, whatever the setting says.
+    receipts_not_guessed: 11,
 }

@@ -13,8 +13,8 @@ use openraft::{AsyncRuntime, ServerState};
 use crate::backup::{Backup, BackupError, BackupKind};
 use crate::host::disk::Disk as _;
 use crate::host::{Host, ProductionHost};
-use crate::membership::change;
-use crate::membership::versions::{SupportedVersions, supported_versions};
+use crate::membership::{change, upgrade};
+use crate::raft::versions::SupportedVersions;
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::storage::ledger::Reader;
 use crate::storage::ledger::index::LedgerScan;
@@ -341,12 +341,17 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`]. [`AdminError::ModelVersion`] names the members that do not support the version or did not respond.
     pub async fn raise_model_version(&self, to: Option<u32>, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, change::raise_model_version(&self.0, to)).await
+        self.within(timeout, upgrade::raise_model_version(&self.0, to)).await
     }
 
     /// Asks every member which model versions it supports.
     pub async fn supported_versions(&self) -> SupportedVersions {
-        supported_versions(&self.0).await
+        self.0.supported_versions().await
+    }
+
+    /// The highest model version to which this member lets a leader raise the cluster.
+    pub fn supported_version(&self) -> u32 {
+        self.0.monitor.supported_version()
     }
 
     /// Takes a snapshot now and returns its log index.

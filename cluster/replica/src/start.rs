@@ -14,7 +14,7 @@ use crate::host::disk::Disk;
 use crate::host::{Host, Random, WallClock, detach};
 use crate::membership::guard::Guard;
 use crate::membership::removal::Removal;
-use crate::membership::{bootstrap, handover};
+use crate::membership::{bootstrap, handover, upgrade};
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::peer_monitor::PeerMonitor;
@@ -121,8 +121,10 @@ impl<H: Host> Replica<H> {
         }
         let vote_writes = log.vote_writes();
         raft.run();
-        let monitor = Arc::new(PeerMonitor::new(peers.clone(), state.clone(), clock.clone(), parts.wall));
-        let reads = Arc::new(ReadRounds::new(options.read_lease, peers.clone()));
+        let is_held = options.raise_model_version_after.is_none();
+        let monitor =
+            Arc::new(PeerMonitor::new(peers.clone(), state.clone(), clock.clone(), parts.wall, is_held));
+        let reads = Arc::new(ReadRounds::new(options.read_lease, peers.clone(), state.clone()));
         let service = Service::new(peer_service::Inner {
             raft: raft.clone(),
             guard: Guard::new(raft.clone(), peers.clone()),
@@ -193,6 +195,7 @@ impl<H: Host> Replica<H> {
         detach::<H>(node.monitor.clone().run(node.stop.clone()));
         detach::<H>(handover::run(node.clone()));
         detach::<H>(handover::watch_clock(node.clone()));
+        detach::<H>(upgrade::run(node.clone(), options.raise_model_version_after));
         detach::<H>(retention::run(node.clone()));
         detach::<H>(compaction::migrate_ledger(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::malformed;
-use holdfast_model::{ApiKeyAction, Command, Inventory, Refusal, Request as ModelRequest, Role, VERSION_8};
+use holdfast_model::{ApiKeyAction, Command, Refusal, Request as ModelRequest, Role};
 use holdfast_replica::Replica;
 
 use super::Caller;
@@ -38,7 +38,7 @@ pub async fn check_commands(
         check_key_name(&request.command)?;
     }
     if caller.is_limited() {
-        check_limited(replica, caller, requests)?;
+        check_limited(caller, requests)?;
     }
     if caller.stores.is_none() {
         return Ok(Vec::new());
@@ -54,7 +54,7 @@ pub async fn check_commands(
 }
 
 /// Checks what a limited role does not allow, although it allows each of the commands.
-fn check_limited(replica: &Replica, caller: &Caller, requests: &[ModelRequest]) -> Result<(), Problem> {
+fn check_limited(caller: &Caller, requests: &[ModelRequest]) -> Result<(), Problem> {
     let commands = || requests.iter().map(|request| &request.command);
     if commands().map(Command::corrected_rows).sum::<usize>() > MAX_FLOOR_CORRECTIONS {
         let detail = format!(
@@ -62,10 +62,6 @@ fn check_limited(replica: &Replica, caller: &Caller, requests: &[ModelRequest]) 
             caller.name
         );
         return Err(Problem::new(ErrorCode::Forbidden, detail).with("role", Role::Stock.as_str()));
-    }
-    // A token can have a limited role before `apply` can check whose movement it undoes.
-    if commands().any(Command::undoes) && replica.read(Inventory::model_version) < VERSION_8 {
-        return caller.judged().needs_role(Role::Stock);
     }
     Ok(())
 }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use axum::extract::Query;
 use axum::http::Uri;
-use holdfast_api::{Problem, order_event_name};
+use holdfast_api::Problem;
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
-use holdfast_model::{ItemId, OrderEventKind, Signal, Signals, StoreId};
+use holdfast_model::{ItemId, Signal, Signals, StoreId};
 
 use super::order_events;
 use super::record::{self, Record};
@@ -144,13 +144,6 @@ impl Filter {
     pub fn restricted(&self, record: &Record) -> Option<Record> {
         let Record::Order(event) = record else { return None };
         order_events::restricted(event, self.scope.as_ref()?).map(Record::Order)
-    }
-
-    /// Whether the filter selects nothing but order events by their stores, which they state from model version 7 on.
-    pub fn needs_order_stores(&self) -> bool {
-        let is_order_event =
-            |kind: &&str| OrderEventKind::all().any(|known| order_event_name(known) == *kind);
-        !self.stores.is_empty() && !self.kinds.is_empty() && self.kinds.iter().all(is_order_event)
     }
 }
 

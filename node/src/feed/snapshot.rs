@@ -10,7 +10,7 @@ use holdfast_api::time::rfc3339;
 use holdfast_api::{
     Cursor, Epoch, Hold, IncomingTransfer, Problem, Row, SnapshotEnd, SnapshotHead, SnapshotLine,
 };
-use holdfast_model::{FULFILLMENT_VERSION, Frozen, Inventory, Seq, StoreId, UtcMillis};
+use holdfast_model::{Frozen, Inventory, Seq, StoreId, UtcMillis};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::hub::Feed;
@@ -203,13 +203,9 @@ fn lines(
     match what {
         SnapshotKind::Rows => {
             let (rows, next) = frozen.rows_with_incoming(store, slot, STEP_SLOTS);
-            // Before this version, movements do not report goods in transit, so a reader could not keep the list up to date.
-            let has_transfers = frozen.model_version() >= FULFILLMENT_VERSION;
             let lines = rows.iter().map(|(view, transfers)| {
                 let mut row = Row::from(view);
-                if has_transfers {
-                    row.incoming_transfers = transfers.iter().map(IncomingTransfer::from).collect();
-                }
+                row.incoming_transfers = transfers.iter().map(IncomingTransfer::from).collect();
                 SnapshotLine::Row(Box::new(row))
             });
             (lines.collect(), next)

@@ -9,8 +9,7 @@ use axum::body::Body;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_api::{Epoch, ErrorCode, Hold, IncomingTransfer, Problem, Row, SnapshotLine};
 use holdfast_model::{
-    FULFILLMENT_VERSION, HoldFilter, Incoming, Inventory, ItemId, Scan, StoreId, TransferFilter,
-    TransferStatus,
+    HoldFilter, Incoming, Inventory, ItemId, Scan, StoreId, TransferFilter, TransferStatus,
 };
 use holdfast_replica::Replica;
 use tokio::sync::{Mutex, Semaphore};
@@ -93,7 +92,6 @@ fn rows(inventory: &Inventory, store: &StoreId) -> Option<Contents> {
     (filter.to, filter.status) = (Some(store), Some(TransferStatus::Shipped));
     let mut transfers = whole_list(|after| inventory.scan_transfers(&filter, after, usize::MAX))?;
     let frozen = inventory.freeze_store(store);
-    let lists_transfers = inventory.model_version() >= FULFILLMENT_VERSION;
     let encode = move || {
         transfers.sort_unstable_by_key(|view| view.transfer);
         let mut by_item: HashMap<&ItemId, Vec<Incoming>> = HashMap::new();
@@ -104,9 +102,7 @@ fn rows(inventory: &Inventory, store: &StoreId) -> Option<Contents> {
         let views = frozen.into_rows(|item| incoming(item).map(|transfer| u128::from(transfer.qty)).sum());
         let rows = views.map(|view| {
             let mut row = Row::from(&view);
-            if lists_transfers {
-                row.incoming_transfers = incoming(&view.row.item).map(IncomingTransfer::from).collect();
-            }
+            row.incoming_transfers = incoming(&view.row.item).map(IncomingTransfer::from).collect();
             SnapshotLine::Row(Box::new(row))
         });
         compressed(SnapshotKind::Rows, rows)

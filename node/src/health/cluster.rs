@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_api::time::rfc3339;
 use holdfast_api::{HealthCheck, HealthFinding};
-use holdfast_model::{Inventory, MODEL_VERSION};
+use holdfast_model::{Inventory, LOWEST_SERVED_VERSION, MODEL_VERSION};
 use holdfast_replica::{ClockVerdict, Member, PeerHealth, Role, Status};
 
 use super::{Health, duration_text, offset_text, raft_history};
@@ -31,7 +31,8 @@ pub fn check(health: Health<'_>, status: &Status) -> Vec<HealthFinding> {
     findings.extend(even_voters(status));
     findings.extend(held_refunds(health));
     findings.extend(backup(health, cluster_id));
-    findings.extend(model_version(health, &peers));
+    findings.extend(peers.iter().filter_map(earlier_release));
+    findings.extend(unfinished_upgrade(health, status, &peers));
     findings.extend(health.replica.archive_status().lost.map(|(first, last)| {
         HealthCheck::ArchiveLost
             .finding(SUBJECT, format_args!("No member has the archived records {first} to {last}."))
@@ -145,12 +146,34 @@ fn backup(health: Health<'_>, cluster_id: &str) -> Option<HealthFinding> {
     (age_ms > MAX_BACKUP_AGE_MS).then(|| HealthCheck::BackupOverdue.finding(SUBJECT, message))
 }
 
-fn model_version(health: Health<'_>, peers: &[PeerHealth]) -> Option<HealthFinding> {
+fn earlier_release(peer: &PeerHealth) -> Option<HealthFinding> {
+    let predicate = "was last seen with a release before 0.6, which cannot run beside this one";
+    (peer.model_version? < LOWEST_SERVED_VERSION)
+        .then(|| HealthCheck::ReleaseTooOld.of_node(peer.member.id, &peer.member.http, predicate))
+}
+
+fn unfinished_upgrade(health: Health<'_>, status: &Status, peers: &[PeerHealth]) -> Option<HealthFinding> {
     // A new cluster's first entry sets both its clock and its model version.
     let current =
         health.replica.read(|inventory| inventory.utc_offset_ms().map(|_| inventory.model_version()))?;
-    let supported =
-        peers.iter().try_fold(MODEL_VERSION, |least, peer| Some(least.min(peer.model_version?)))?;
-    let message = format!("The cluster uses model version {current}, and every member supports {supported}.");
-    (current < supported).then(|| HealthCheck::ModelVersionRaisable.finding(SUBJECT, message))
+    if current == MODEL_VERSION {
+        return None;
+    }
+    let is_held = health.replica.supported_version() < MODEL_VERSION;
+    let own = is_held.then(|| format!("node {} has --hold-model-version", status.me.id));
+    let obstacle = |peer: &PeerHealth| match peer.model_version.filter(|_| peer.outage.is_none()) {
+        None => Some(format!("node {} does not respond", peer.member.id)),
+        Some(..MODEL_VERSION) => {
+            Some(format!("node {} runs an earlier release or has --hold-model-version", peer.member.id))
+        }
+        Some(_) => None,
+    };
+    let obstacles = Vec::from_iter(own.into_iter().chain(peers.iter().filter_map(obstacle)));
+    let outlook = match obstacles.is_empty() {
+        true => "The leader raises it within a minute".to_owned(),
+        false => format!("It is not raised while {}", obstacles.join(", and ")),
+    };
+    let message =
+        format!("The cluster uses model version {current}, and this release has {MODEL_VERSION}. {outlook}.");
+    Some(HealthCheck::ModelVersionRaisable.finding(SUBJECT, message))
 }

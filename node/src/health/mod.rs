@@ -20,7 +20,6 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use self::clock_jumps::ClockJumps;
-use self::dropped_notices::NoticeSpace;
 use self::due_refunds::DueRefunds;
 use self::fsync::FsyncLatency;
 use self::raft_history::RaftHistory;
@@ -47,7 +46,6 @@ pub struct Measurements {
     raft: Mutex<RaftHistory>,
     clock_jumps: Mutex<ClockJumps>,
     due_refunds: Mutex<DueRefunds>,
-    notice_space: Mutex<NoticeSpace>,
     /// The longest healthy round trip between voters.
     max_round_trip: Mutex<Option<Duration>>,
 }
@@ -84,7 +82,7 @@ impl Health<'_> {
         let mut findings = node::check(self, &status, has_quorum, memory_limit_bytes());
         findings.extend(cluster::check(self, &status));
         let now = self.replica.utc_now();
-        findings.extend(self.replica.read(|state| self.measurements.notice_space.lock().check(state, now)));
+        findings.extend(self.replica.read(|state| dropped_notices::check(state, now)));
         let instances = self.services.instances(has_merged);
         let own_backup = self.last_backup.unix_seconds(status.cluster_id.as_deref().unwrap_or_default());
         let backup_ms = self.replica.share_last_backup(own_backup).saturating_mul(1000);

@@ -1,13 +1,10 @@
 //! Exports the limits at which a node refuses work or stops, so that alerts can fire before one is reached. `metrics` calls it.
 
 use holdfast_metrics::Text;
-use holdfast_model::{ARCHIVE_VERSION, Inventory, MAX_GROUPS};
+use holdfast_model::{Inventory, MAX_GROUPS};
 
 use crate::http::{App, LoadLimits};
 use crate::memory_limit::memory_limit_bytes;
-
-/// The bytes that an idempotency key or an event id counts against the cap of its table.
-const DEDUP_RECORD_BYTES: u64 = 64;
 
 /// A replicated table that refuses new records at its limit.
 struct BoundedTable {
@@ -22,7 +19,7 @@ pub fn write(out: &mut Text, app: &App) {
     for table in &tables {
         used.value(&[("table", table.name)], table.used);
     }
-    let about = "Use at which a replicated table refuses new records. Keys and events have a limit only before model version 6.";
+    let about = "Use at which a replicated table refuses new records.";
     let mut limit = out.gauges("holdfast_table_limit", about);
     for table in &tables {
         limit.value(&[("table", table.name)], table.limit);
@@ -52,16 +49,11 @@ fn bounded_tables(inventory: &Inventory) -> Vec<BoundedTable> {
     let (stats, config) = (inventory.stats(), inventory.config());
     let table = |name, used, limit| BoundedTable { name, used, limit };
     let (letters, letter_bytes) = inventory.dead_letter_fill();
-    let mut tables = vec![
+    vec![
         table("subscriptions", stats.subscriptions, config.max_subscriptions),
         table("dead_letters", letters, config.max_dead_letters),
         table("dead_letter_bytes", letter_bytes, config.dead_letter_cap_bytes),
         table("api_keys", inventory.api_key_count(), inventory.caps().api_keys),
         table("groups", inventory.group_count(), MAX_GROUPS),
-    ];
-    if inventory.model_version() < ARCHIVE_VERSION {
-        tables.push(table("keys", stats.keys, config.key_table_cap_bytes / DEDUP_RECORD_BYTES));
-        tables.push(table("events", stats.events, config.event_table_cap_bytes / DEDUP_RECORD_BYTES));
-    }
-    tables
+    ]
 }

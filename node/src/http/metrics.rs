@@ -195,7 +195,7 @@ fn dead_letters(out: &mut Text, app: &App) {
     out.gauge("holdfast_notices", "Dead letters that are notices.", letters.notices);
     let about = "Notices that only ask for a count, because a delivery may have been booked twice or lost.";
     out.gauge("holdfast_receipt_notices", about, letters.receipt_notices);
-    let about = "Notices that found no space, counted from model version 10 on.";
+    let about = "Notices that found no space.";
     out.counter("holdfast_notices_dropped_total", about, dropped.count);
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{Hold, Problem, ResponseBody, Stocktake, header, settings_at_version};
+use holdfast_api::{Hold, Problem, ResponseBody, Stocktake, header};
 use holdfast_http::response::{json, problem};
 use holdfast_model::{
     History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply, StocktakeView,
@@ -29,9 +29,6 @@ pub fn of_reply_with(
 ) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let response = match &reply.result {
-        Ok(Outcome::Configured(config)) => {
-            json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
-        }
         Ok(Outcome::Stocktake(written)) => json(status, &app.replica().read(|it| with_version(it, written))),
         Ok(outcome) => json(status, &ResponseBody::from(outcome)),
         Err(refusal) => problem(&explain(refusal)),

@@ -163,11 +163,14 @@ checks! {
         "No member knows of a completed backup in the last 26 hours.",
         "Take a backup with `holdfast backup`, and schedule them. If they are scheduled, read the scheduler's standard error.";
     ModelVersionRaisable: "model_version_raisable", Warning,
-        "Every member supports a newer model version than the cluster uses.",
-        "Once you no longer need to roll back, run `holdfast cluster raise-model-version`. Its `--dry-run` shows what changes.";
+        "An upgrade is unfinished, so the cluster still has the rules of the previous release.",
+        "The leader finishes it a minute after every member runs this release. Upgrade the other nodes, and remove those that are gone for good. Once you no longer need to roll back, restart those that have `--hold-model-version` without it.";
+    ReleaseTooOld: "release_too_old", Failure,
+        "A member runs a release before 0.6, which cannot be upgraded node by node.",
+        "Stop all nodes, and start each with this release on its own directory. No data is lost.";
     NodeUnchecked: "node_unchecked", Warning,
         "A member responds, but did not run its checks.",
-        "Upgrade the node if its release is older than 0.5. Otherwise check its load and its log.";
+        "Check its load and its log.";
     OrdersNeverExpire: "orders_never_expire", Warning,
         "Of the 200 oldest unpaid orders, at least 10 are more than a day old and have neither a deadline nor a deposit.",
         "Cancel those that were abandoned; `holdfast order list --status placed --older-than 1d` lists the candidates. Place orders with `ttlSeconds`, or give them a deadline with the setting `defaultOrderTtlMs`.";
@@ -208,7 +211,7 @@ checks! {
         "The number of voters is even, so the cluster tolerates no more failures than with one fewer.",
         "Add a voter with `holdfast cluster add`, or finish the replacement that is in progress with `holdfast cluster remove`.";
     NoticesDropped: "notices_dropped", Warning,
-        "There is no space for new notices, or there was none in the last day. Below model version 10, that starts when the dead letters are half full.",
+        "There is no space for new notices, or there was none in the last day.",
         "Settle the letters that `holdfast dead-letter groups` lists, or raise `maxDeadLetters` and `deadLetterCapBytes`. Dropped notices do not return, so work through the count lists and check the refunds of that time.";
     PaymentsDueNearLimit: "payments_due_near_limit", Warning,
         "The unpaid orders that were handed over take three quarters of their memory. At its limit, the oldest leave the list of payments due.",

@@ -150,7 +150,7 @@ impl From<&model::Digest> for Digest {
 /// The name of the setting that refuses unknown stores. Its value is 0 or 1.
 pub const REQUIRE_KNOWN_STORES: &str = "requireKnownStores";
 
-/// The name of the setting that raises notices about receipts which may have been booked twice. Its value is 0 or 1.
+/// The name of the setting that made the previous release raise notices about receipts. Its value is 0 or 1.
 pub const RECEIPT_NOTICES: &str = "receiptNotices";
 
 /// The replicated settings by name.
@@ -159,17 +159,12 @@ pub type Settings = BTreeMap<String, u64>;
 /// Converts the model's configuration into settings keyed by their API names.
 #[must_use]
 pub fn settings(config: &Config) -> Settings {
-    settings_at_version(config, holdfast_model::MODEL_VERSION)
-}
-
-/// Like [`settings`], but omits the settings that need a later model version. Writing the result back therefore does not raise
-/// the version.
-#[must_use]
-pub fn settings_at_version(config: &Config, model_version: u32) -> Settings {
-    let known = Setting::all().filter(|setting| setting.model_version() <= model_version);
-    let flag = (model_version >= holdfast_model::VERSION_9)
-        .then(|| (REQUIRE_KNOWN_STORES.to_owned(), config.retention.require_known_stores.into()));
-    let notices = (model_version >= holdfast_model::VERSION_10)
-        .then(|| (RECEIPT_NOTICES.to_owned(), config.retention.receipt_notices.into()));
-    known.map(|setting| (setting.name().to_owned(), config.get(setting))).chain(flag).chain(notices).collect()
+    let retention = &config.retention;
+    let flags = [
+        (REQUIRE_KNOWN_STORES, retention.require_known_stores),
+        (RECEIPT_NOTICES, retention.receipt_notices),
+    ];
+    let numbers = Setting::all().map(|setting| (setting.name(), config.get(setting)));
+    let all = numbers.chain(flags.map(|(name, is_on)| (name, is_on.into())));
+    all.map(|(name, value)| (name.to_owned(), value)).collect()
 }

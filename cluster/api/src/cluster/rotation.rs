@@ -21,7 +21,7 @@ families! {
 }
 
 open_requests! {
-    /// Gives an API key a new secret. It needs model version 9.
+    /// Gives an API key a new secret.
     KeyRotation {
         ;
         /// The hex-encoded SHA-256 of a secret that the client generated. If absent, the node generates a secret and returns it
@@ -35,7 +35,7 @@ open_requests! {
         overlap_seconds: Option<u64>,
     }
 
-    /// Ends old secrets of an API key now. It needs model version 9.
+    /// Ends old secrets of an API key now.
     SecretExpiry {
         ;
         /// The number of the secret to end. Defaults to all but the newest.

@@ -160,7 +160,6 @@ open_requests! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
         /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-        /// `REFUSE` needs model version 10.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
     }
@@ -184,7 +183,6 @@ open_requests! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
         /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-        /// `REFUSE` needs model version 10.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
     }

@@ -66,7 +66,7 @@ extended_response! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[serde(deserialize_with = "crate::time::stated")]
         occurred_at: Option<String>,
-        /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
+        /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         receipt_kind: Option<String>,
         /// The row's committed quantity after the movement. Absent if it is 0.
@@ -120,7 +120,7 @@ extended_response! {
         /// For a count: true if it only restates the books, and nobody has looked at the shelf.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         book_entry: bool,
-        /// For a count: the units that were counted. Absent before model version 8.
+        /// For a count: the units that were counted. Absent on records from before release 0.4.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         counted: Option<u64>,
         /// For a count: true if the row had a later count already, so that this one changed nothing.
@@ -130,10 +130,10 @@ extended_response! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         staff: Option<String>,
         ;
-        /// The row's sellable quantity after the movement. Absent on movements booked before model version 10.
+        /// The row's sellable quantity after the movement. Absent on movements booked before release 0.6.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         sellable: Option<i64>,
-        /// `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10.
+        /// `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<String>,
     }
@@ -263,7 +263,7 @@ impl Movement {
         self.kind == "COUNTED" && self.book_entry && self.run_id.is_some() && self.counted.is_none()
     }
 
-    /// The units on hand that a count has stated. They are unknown for a negative book entry, and before model version 8.
+    /// The units on hand that a count has stated. They are unknown for a negative book entry, and on records from before release 0.4.
     #[must_use]
     pub fn stated_on_hand(&self) -> Option<u64> {
         self.counted.filter(|_| !self.is_of_negative_balance())

@@ -62,7 +62,7 @@ pub struct OrderEvent {
     /// The edit that the event records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edit_id: Option<String>,
-    /// The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7.
+    /// The stores in which the order has a line, or had one before this event replaced its lines. Absent on records from before release 0.3.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub store_ids: Vec<String>,
 }

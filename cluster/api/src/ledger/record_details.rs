@@ -13,7 +13,7 @@ pub struct RecordDetails {
     /// The movement or order event.
     #[serde(flatten)]
     pub record: Record,
-    /// The row's sellable quantity after a movement. `None` for an order event, and for a movement from before model version 10.
+    /// The row's sellable quantity after a movement. `None` for an order event, and for a movement from before release 0.6.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sellable: Option<i64>,
     /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter under model version 10 or later.

@@ -258,7 +258,7 @@ pub(crate) mod openapi {
                         "copy",
                         "Load these parts of one store's data and follow their changes, as NDJSON: `rows`, `items` or \
                          `catalog`, `orders`, `transfers`, `blocks`, `stocktakes`, and `activity` or `movements`, separated \
-                         by commas. It needs model version 8, and excludes the other filters and `ticket`.",
+                         by commas. It excludes the other filters and `ticket`.",
                     )
                     .query::<String>("resume", "With `copy`: the token of the last line that was applied.")
                     .parameter(resumed.clone())

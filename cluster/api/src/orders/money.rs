@@ -22,7 +22,7 @@ open_requests! {
         /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// Whether the payment provider has paid the refund already. It is then never due. Needs model version 10.
+        /// Whether the payment provider has paid the refund already. It is then never due.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         paid: bool,
         /// If given, the request is refused unless this is still the order's `version`.

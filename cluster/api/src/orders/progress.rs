@@ -21,7 +21,6 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-        /// Needs model version 10.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
     }
@@ -77,7 +76,7 @@ open_responses! {
         added: Vec<OrderUnits>,
         /// The open units that it lost.
         removed: Vec<OrderUnits>,
-        /// The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model version 10.
+        /// The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and on records from before release 0.6.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         weighed: Vec<OrderUnits>,
         /// The refund that the edit made due. If it spans several payments, this is the first.

@@ -43,7 +43,7 @@ impl<'de> Deserialize<'de> for OrderDetails {
 pub fn describe(payment: &mut schemars::Schema) {
     let about = "Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, \
                  `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. \
-                 Later releases can add causes. Absent before model version 10.";
+                 Later releases can add causes. Absent on records from before release 0.6.";
     if let Some(Value::Object(members)) = payment.get_mut("properties") {
         members.insert(CAUSE.to_owned(), serde_json::json!({"description": about, "type": "string"}));
     }

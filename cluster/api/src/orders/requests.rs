@@ -66,10 +66,10 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reroute_group_id: Option<GroupId>,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
-        /// `ACCEPT` places it. Needs model version 10.
+        /// `ACCEPT` places it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
-        /// The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10.
+        /// The basket that was priced, whatever its stores. Another basket is refused with 409.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         expected_lines: Option<Vec<ExpectedLine>>,
@@ -144,16 +144,15 @@ open_requests! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         partial: bool,
         /// What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
-        /// `ACCEPT` it buys the order. Needs model version 10.
+        /// `ACCEPT` it buys the order.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
         /// The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-        /// Needs model version 10.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         expected_lines: Option<Vec<ExpectedLine>>,
         /// Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-        /// amount. Needs model version 10.
+        /// amount.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         merge: bool,
         /// If given, the request is refused unless this is still the order's `version`.
@@ -191,7 +190,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund: Option<bool>,
         /// With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
-        /// `amountMinor` and `refund: false`, and needs model version 9.
+        /// `amountMinor` and `refund: false`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_refund: Option<bool>,
         /// The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
@@ -261,7 +260,7 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// The reporting system. Goods that several of them report count once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
     }
@@ -289,7 +288,7 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// The reporting system. Goods that several of them report count once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
     }

@@ -147,7 +147,7 @@ extended_response! {
         /// The returns, oldest first. Absent if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         returns: Vec<Return>,
-        /// When the order was placed, in RFC 3339. Absent on orders from before model version 7.
+        /// When the order was placed, in RFC 3339. Absent on orders from before release 0.3.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         created_at: Option<String>,
         /// When the order was committed without a payment, in RFC 3339.
@@ -171,7 +171,7 @@ extended_response! {
         /// The group within which its lines move if their rows become oversold. Absent if they never do.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reroute_group_id: Option<String>,
-        /// A number that rises with every change of the order, for `ifVersion`. Absent before model version 8.
+        /// A number that rises with every change of the order, for `ifVersion`. Absent on records from before release 0.4.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
         /// The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there are none.

@@ -231,7 +231,7 @@ codes! {
     GroupsFull = "groups_full", 409, "The group limit has been reached";
     /// A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
     BatchAborted = "batch_aborted", 409, "The atomic batch was not applied";
-    /// A group must have 1 to 10,000 stores, or to 1,000 below model version 8.
+    /// A group must have 1 to 10,000 stores.
     GroupSize = "group_size", 422, "The group has too few or too many stores";
     /// An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number.
     TooManyPairs = "too_many_pairs", 422, "The request covers too many item and store pairs";

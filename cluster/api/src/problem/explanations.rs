@@ -7,12 +7,12 @@ use crate::{ErrorCode as Code, Problem, order_status_name};
 
 impl From<Conflict> for Problem {
     fn from(conflict: Conflict) -> Self {
-        const SOLD: &str = "were booked as a plain sale: check the order and its payment. An early event settles by itself; \
-                            below model version 8, void it before the order sells the units";
+        const SOLD: &str =
+            "were booked as a plain sale: check the order and its payment. An early event settles by itself";
         const RETURNED: &str = "were booked as a plain return: check the order";
         const RECEIVED: &str = "were booked as a plain receipt and are on sale: block damaged ones. An early event settles by \
-                                itself; below model version 8, void it before a transfer receives them";
-        const SETTLES: &str = "From model version 8, an early event settles by itself";
+                                itself";
+        const SETTLES: &str = "An early event settles by itself";
         let (code, detail) = match conflict {
             Conflict::UnknownOrder => {
                 (Code::UnknownOrder, format!("there is no such order, so the units were booked without it. {SETTLES}"))
@@ -73,7 +73,7 @@ pub(crate) fn not_reversible(cause: Irreversible) -> Problem {
         Irreversible::TooOld => {
             let detail = format!(
                 "the movement or its transfer is no longer retained, its row has moved more than {MAX_LOOKUP_MOVEMENTS} times \
-                 since, or it needs a count or void from before model version 8; count the item instead"
+                 since, or it needs a count or void that release 0.3 or earlier booked; count the item instead"
             );
             return Problem::new(Code::NotReversible, detail);
         }

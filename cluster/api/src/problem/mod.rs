@@ -10,8 +10,8 @@ mod off_sale;
 mod stocktakes;
 
 use holdfast_model::{
-    Caps, MAX_GROUP_STORES, MAX_GROUPS, MAX_LOOKUP_MOVEMENTS, MAX_PAIRS, MAX_RECORDED_LINES, OrderPart,
-    Refusal, RowKey, ShortLine, Source, UnsourcedLine,
+    Caps, MAX_GROUPS, MAX_LOOKUP_MOVEMENTS, MAX_RECORDED_LINES, OrderPart, Refusal, RowKey, ShortLine,
+    Source, UnsourcedLine,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -122,15 +122,6 @@ fn unsourced(lines: &[UnsourcedLine], omitted: u32) -> Problem {
 
 fn with_omitted(problem: Problem, omitted: u32) -> Problem {
     if omitted == 0 { problem } else { problem.with("omitted", omitted) }
-}
-
-/// The highest limit that `got` exceeds, with advice if a later model version would accept it. A refusal does not state its version.
-fn exceeded_cap(got: u64, released: u64, latest: u64) -> (u64, String) {
-    if got > latest {
-        (latest, String::new())
-    } else {
-        (released, format!("; model version 8 allows {latest}"))
-    }
 }
 
 impl From<&Refusal> for Problem {
@@ -373,10 +364,10 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::UnknownGroup, detail).with("groupId", group.as_str())
             }
             Refusal::GroupSize { got } => {
-                let (limit, advice) = exceeded_cap(*got, MAX_GROUP_STORES as u64, Caps::LATEST.group_stores as u64);
+                let limit = Caps::LATEST.group_stores as u64;
                 let detail = match got {
                     0 => "a group must have at least 1 store".to_owned(),
-                    _ => format!("a group must have 1 to {limit} stores, got {got}{advice}"),
+                    _ => format!("a group must have 1 to {limit} stores, got {got}"),
                 };
                 Self::new(Code::GroupSize, detail).with("limit", limit)
             }
@@ -385,8 +376,8 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::GroupsFull, detail).with("limit", MAX_GROUPS)
             }
             Refusal::TooManyPairs { got } => {
-                let (limit, advice) = exceeded_cap(*got, MAX_PAIRS, Caps::LATEST.sourcing_pairs);
-                let detail = format!("{got} item and store pairs, at most {limit} are examined: send fewer lines, or name a smaller group{advice}");
+                let limit = Caps::LATEST.sourcing_pairs;
+                let detail = format!("{got} item and store pairs, at most {limit} are examined: send fewer lines, or name a smaller group");
                 Self::new(Code::TooManyPairs, detail).with("limit", limit)
             }
             Refusal::Unsourced { lines, omitted } => unsourced(lines, *omitted),
@@ -520,18 +511,12 @@ impl From<&Refusal> for Problem {
     }
 }
 
-/// Explains a `model_version` refusal. A node does not raise the version itself for Unicode ids, or to version 8 or later.
+/// Explains a `model_version` refusal.
 fn model_version_detail(current: u32, supported: u32) -> String {
-    let needed = holdfast_model::UNICODE_IDS_VERSION;
-    if current < needed && needed == supported {
+    if current < supported {
         format!(
-            "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
-             need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"
-        )
-    } else if current < supported && supported >= holdfast_model::VERSION_8 {
-        format!(
-            "this request needs the rules of model version {supported}, and the cluster is at {current}: upgrade every node, then \
-             run `holdfast cluster raise-model-version`"
+            "this request needs the rules of model version {supported}, and the cluster is at {current}: finish the upgrade; \
+             `holdfast doctor` says what it waits for"
         )
     } else {
         format!("the active model version is {current} and the highest supported is {supported}")

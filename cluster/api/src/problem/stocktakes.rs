@@ -1,9 +1,9 @@
 //! The problems of refused commands on stocktakes.
 
 use holdfast_model::{
-    ItemRef, MAX_COUNTERS, MAX_ITEM_TALLIES, MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
-    MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY,
-    STOCKTAKE_RETENTION_MS, StocktakeLimit, StocktakeRefusal, StocktakeStatus, TallyFault,
+    Caps, ItemRef, MAX_COUNTERS, MAX_ITEM_TALLIES, MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
+    MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, STOCKTAKE_RETENTION_MS,
+    StocktakeLimit, StocktakeRefusal, StocktakeStatus, TallyFault,
 };
 
 use crate::{ErrorCode as Code, Problem};
@@ -67,10 +67,9 @@ fn exceeded(limit: StocktakeLimit) -> Problem {
         }
         StocktakeLimit::Counters => (MAX_COUNTERS, "counters in a stocktake; count the store in parts"),
         StocktakeLimit::LateItems => (MAX_LATE_ITEMS, "items with late tallies; open a new stocktake"),
-        StocktakeLimit::Records => (
-            MAX_STOCKTAKE_RECORDS,
-            "tallies in all open stocktakes, or 150 million from model version 8; post or cancel some",
-        ),
+        StocktakeLimit::Records => {
+            (Caps::LATEST.stocktake_records, "tallies in all open stocktakes; post or cancel some")
+        }
     };
     Problem::new(Code::StocktakeLimit, format!("the limit is {limit} {what}")).with("limit", limit)
 }

@@ -36,7 +36,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::signals"))]
         signals: Vec<String>,
-        /// Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`.
+        /// Whether order events are sent instead of movements. It excludes `signals`.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         order_events: bool,
     }
@@ -168,7 +168,7 @@ extended_response! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(with = "Option<String>"))]
         kind: Option<LetterKind>,
-        /// A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`.
+        /// A code such as `unknown_item`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cause: Option<String>,
         /// The event that the letter is about.

@@ -42,7 +42,7 @@ open_requests! {
         store_ids: Vec<StoreId>,
         ;
         /// How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
-        /// one keeps its strategy. It needs model version 8.
+        /// one keeps its strategy.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         strategy: Option<Strategy>,
     }

@@ -58,8 +58,7 @@ open_requests! {
         /// and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         last_seen_seq: Option<u64>,
-        /// How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
-        /// and model version 9.
+        /// How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`.
         #[serde(default, skip_serializing_if = "crate::wire::is_zero")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         deficit: u64,
@@ -84,13 +83,13 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
-        /// The reporting system. Goods that several of them report count once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
-        /// The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9.
+        /// The reference or id of the order whose goods were rung up. It need not exist yet.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_reference: Option<Reference>,
-        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9.
+        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty_counts: Option<QtyCounts>,
     }
@@ -121,10 +120,10 @@ open_requests! {
         /// The import that this request belongs to. A retry may name another.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         run_id: Option<RunId>,
-        /// The reporting system. Goods that several of them report count once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
-        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9.
+        /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty_counts: Option<QtyCounts>,
     }

@@ -143,7 +143,7 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         planned_safety_stock: Option<u64>,
         /// The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-        /// sellable, and needs model version 8.
+        /// sellable.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         ranking_buffer: Option<u64>,

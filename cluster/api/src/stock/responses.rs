@@ -129,7 +129,7 @@ extended_response! {
         /// The sellable quantity at or below which the row is low on stock, if one is set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         low_stock_at: Option<u64>,
-        /// In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`.
+        /// In `GET /snapshot` only: the transfers that make up `incoming`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         incoming_transfers: Vec<IncomingTransfer>,
         /// The promised units that rest on dated deliveries. Absent if there are none.

@@ -28,13 +28,13 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = model::MAX_ID_BYTES)))]
         prefix: Option<String>,
-        /// Covers only the items of this category, up to 10,000. Needs model version 9.
+        /// Covers only the items of this category, up to 10,000.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         category: Option<Reference>,
         /// A label, such as the aisle.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10.
+        /// Whether pages hide the book figures from those who count. The API still returns them.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         blind: bool,
     }
@@ -67,12 +67,12 @@ open_requests! {
         /// Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withdrawn: bool,
-        /// Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8.
+        /// Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         accept_late: bool,
     }
 
-    /// Says how far a device or a person is with counting. Needs model version 8.
+    /// Says how far a device or a person is with counting.
     CounterReport {
         /// The caller's id. A known id replaces that counter's report.
         counter_id: CounterId,
@@ -97,7 +97,7 @@ open_requests! {
         /// What happens to the rows that nobody has tallied.
         uncounted: Uncounted,
         ;
-        /// If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the stocktake's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }
@@ -105,7 +105,7 @@ open_requests! {
     /// Books the held items of a posted stocktake.
     LatePosting {
         ;
-        /// If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the stocktake's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }

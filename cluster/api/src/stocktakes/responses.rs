@@ -86,7 +86,7 @@ open_responses! {
         /// Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         lines_removed: bool,
-        /// The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8.
+        /// The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         run_id: Option<RunId>,
         /// Who counts in it. Only reads of an open stocktake have it.
@@ -98,7 +98,7 @@ open_responses! {
         /// The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         held_items: Option<u64>,
-        /// A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9.
+        /// A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
     }

@@ -34,16 +34,16 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         agent_id: Option<Reference>,
         /// How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-        /// history, so only later events need to be sent again. Needs model version 8.
+        /// history, so only later events need to be sent again.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         checkpoint: Option<Reference>,
-        /// What needs an operator in the store, such as an export that has stopped. Needs model version 8.
+        /// What needs an operator in the store, such as an export that has stopped.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         warning: Option<Reference>,
-        /// What the agent reports about itself and its till. Needs model version 9.
+        /// What the agent reports about itself and its till.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         agent: Option<AgentReport>,
-        /// The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9.
+        /// The store's `unexplained_stock` and `write_back_paused` notices whose cause is over.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = MAX_CLOSED_NOTICES)))]
         closed_notices: Vec<DeadLetterId>,

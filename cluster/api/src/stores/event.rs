@@ -48,7 +48,7 @@ pub struct ReportedEvent {
     qty: Option<Quantity>,
     #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
     counted: Option<u64>,
-    /// The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9.
+    /// The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0.
     #[cfg_attr(feature = "openapi", schemars(range(min = -crate::openapi::MAX_TOTAL.cast_signed(), max = crate::openapi::MAX_TOTAL)))]
     delta: Option<i64>,
     as_of_seq: Option<u64>,
@@ -63,7 +63,7 @@ pub struct ReportedEvent {
     reference: Option<Reference>,
     /// The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with.
     order_id: Option<OrderId>,
-    /// The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    /// The reference or id of the order whose goods a `SALE` rings up. For a `RETURN` that staff have
     /// taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     order_reference: Option<Reference>,
     /// The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line.
@@ -81,9 +81,9 @@ pub struct ReportedEvent {
     to_supplier: Option<bool>,
     /// The event that a `VOID` takes back. It need not have arrived yet.
     voids_event_id: Option<EventId>,
-    /// Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9.
+    /// Who reports the event. Goods that several reporters tell of are booked once.
     reporter: Option<Reporter>,
-    /// Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9.
+    /// Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams.
     qty_counts: Option<QtyCounts>,
 }
 
@@ -118,7 +118,7 @@ fn some_lines<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Optio
 }
 
 impl ReportedEvent {
-    /// Builds the command. It needs a newer model version only for the members that it uses.
+    /// Builds the command. Its encoding feeds stored fingerprints, so it is the oldest that can hold the members.
     ///
     /// # Errors
     /// Returns a description of what is wrong with the event.

@@ -21,7 +21,7 @@ pub struct NewNotice {
     /// Further members of the letter's body, such as `itemId` and `orderId`.
     #[serde(default)]
     details: NoticeDetails,
-    /// The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    /// The cause by which the notice is grouped and translated, such as `over_receipt`. Without it, the
     /// cause is the code in `reason`.
     #[cfg_attr(feature = "openapi", schemars(with = "Option<String>", pattern("^[a-z0-9_]{1,64}$")))]
     cause: Option<CauseCode>,

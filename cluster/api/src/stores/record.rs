@@ -10,7 +10,7 @@ use crate::wire::parameters::present;
 use crate::wire::time::{self, rfc3339};
 
 open_requests! {
-    /// Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9.
+    /// Creates or changes a store's record. A member that is absent stays as it is, and null removes it.
     StoreChange {
         ;
         /// The name that people know the store by.

@@ -50,13 +50,12 @@ open_requests! {
         /// A block whose units are shipped. They are not incoming, and arrive in a new block.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from_block_id: Option<HoldId>,
-        /// Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-        /// model version 9.
+        /// Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         requested: bool,
     }
 
-    /// Ships the goods of a requested transfer. Needs model version 9.
+    /// Ships the goods of a requested transfer.
     RequestShipment {
         ;
         /// The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request.
@@ -88,10 +87,10 @@ open_requests! {
         /// Whether `qty` may exceed what is in transit. All of it is booked.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_excess: bool,
-        /// The reporting system. Goods that several of them report count once. Needs model version 9.
+        /// The reporting system. Goods that several of them report count once.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reporter: Option<Reporter>,
-        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the transfer's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }
@@ -106,7 +105,7 @@ open_requests! {
         /// The new total of a supplier's delivery, which includes the units that have arrived.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty: Option<Quantity>,
-        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the transfer's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }
@@ -120,10 +119,10 @@ open_requests! {
         /// If given, the request is refused unless this many units are in transit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
-        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the transfer's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
-        /// When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before.
+        /// When the units were found to be missing, in RFC 3339. It dates the loss.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
     }
@@ -138,7 +137,7 @@ open_requests! {
         /// When the goods were back in the source store, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
-        /// If given, the request is refused unless this is still the transfer's `version`. Needs model version 9.
+        /// If given, the request is refused unless this is still the transfer's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }

@@ -50,12 +50,12 @@ extended_response! {
         /// The part of `received` that arrived beyond `qty`. Absent if there is none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         excess: Option<u64>,
-        /// The reference with which it was created. If that was before model version 8, it is present only in a list
+        /// The reference with which it was created. If that was before release 0.4, it is present only in a list
         /// with `withReference`, while the ledger has it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
         ;
-        /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9.
+        /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
         /// The quantity that was requested, if the transfer began as a request.

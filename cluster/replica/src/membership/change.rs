@@ -1,20 +1,17 @@
-//! Membership changes, leadership transfer and model version upgrades, behind the admin methods of `Replica`. All of them must
-//! run on the leader.
+//! Membership changes and leadership transfer, behind the admin methods of `Replica`. All of them must run on the leader.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use holdfast_model::{Command, Inventory, MODEL_VERSION, Request};
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Instant as _};
 
 use super::guard::Change;
-use super::versions::supported_versions;
 use crate::host::{Host, Moment};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::transport::PROBE_TIMEOUT;
 use crate::transport::message::PeerResponse;
-use crate::types::{AdminError, Impediment, Member, NodeId, Peer, SubmitError};
+use crate::types::{AdminError, Impediment, Member, NodeId, Peer};
 
 /// How often to check whether a membership or leadership change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -238,32 +235,6 @@ fn has_recent_quorum<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
     answered.is_none_or(|at| at.elapsed() <= lease)
 }
 
-/// Raises the cluster's model version (the version of the state machine's rules) to `to`, or by default to the highest that this
-/// member supports. Fails unless every member supports that version.
-pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -> Result<(), AdminError> {
-    let to = to.unwrap_or(MODEL_VERSION);
-    loop {
-        check_leading(node)?;
-        let current = node.read(Inventory::model_version);
-        if to == current {
-            return Ok(());
-        }
-        if let Some(reason) = supported_versions(node).await.refusal(current, to) {
-            return Err(AdminError::ModelVersion(reason));
-        }
-        let request = Request { command: Command::RaiseModelVersion { to }, key: None, actor: None };
-        match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
-            Ok(_) => continue,
-            // Retry. The next iteration returns early if the command was applied after all.
-            Err(SubmitError::Overloaded { .. } | SubmitError::OutcomeUnknown | SubmitError::Archive(_)) => {}
-            Err(SubmitError::NotLeader { leader }) => return Err(AdminError::NotLeader { leader }),
-            Err(SubmitError::NoLeader) => return Err(AdminError::NoLeader),
-            Err(SubmitError::Stopped(reason)) => return Err(AdminError::Stopped(reason)),
-        }
-        H::Runtime::sleep(POLL_INTERVAL).await;
-    }
-}
-
 /// The other voters, the most up-to-date first.
 fn voters_by_progress<H: Host>(node: &RaftNode<H>, me: NodeId) -> Vec<NodeId> {
     let voters: BTreeSet<NodeId> =
@@ -299,7 +270,7 @@ fn redirect<H: Host>(node: &RaftNode<H>, error: AdminError) -> AdminError {
     }
 }
 
-fn check_leading<H: Host>(node: &RaftNode<H>) -> Result<(), AdminError> {
+pub(super) fn check_leading<H: Host>(node: &RaftNode<H>) -> Result<(), AdminError> {
     if let Some(reason) = node.service.removal().reason() {
         return Err(AdminError::Stopped(reason.to_owned()));
     }

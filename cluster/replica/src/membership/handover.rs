@@ -74,7 +74,8 @@ pub async fn watch_clock<H: Host>(node: Arc<RaftNode<H>>) {
     }
 }
 
-async fn hand_over<H: Host>(node: &RaftNode<H>, voters: Vec<NodeId>, reason: impl Display) {
+/// Transfers leadership to the first of `voters` that takes it.
+pub(super) async fn hand_over<H: Host>(node: &RaftNode<H>, voters: Vec<NodeId>, reason: impl Display) {
     for to in voters {
         tracing::info!(to, "transferring leadership, because this member {reason}");
         match H::Runtime::timeout(TRANSFER_TIMEOUT, change::transfer(node, Some(to))).await {

@@ -1,4 +1,4 @@
-//! Cluster membership: bootstrap and join, changes by an operator, forcing a new cluster after quorum loss, and fencing the old one.
+//! Cluster membership: bootstrap and join, changes by an operator, upgrades, forcing a new cluster after quorum loss, and fencing the old one.
 
 pub mod bootstrap;
 pub mod change;
@@ -9,4 +9,4 @@ pub mod force_new_cluster;
 pub mod guard;
 pub mod handover;
 pub mod removal;
-pub mod versions;
+pub mod upgrade;

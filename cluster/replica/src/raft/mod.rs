@@ -18,5 +18,6 @@ pub mod proposer;
 pub mod read_index;
 pub mod retention;
 pub mod state_machine;
+pub mod versions;
 
 pub use self::node::{LEADER_POLL, RaftNode};

@@ -14,6 +14,7 @@ use super::peer_service::Service;
 use super::proposal_queue::{ProposalResult, Queue, Ticket};
 use super::read_index::ReadRounds;
 use super::state_machine::Machine;
+use super::versions::SupportedVersions;
 use crate::host::{Host, Moment};
 use crate::storage::Files;
 use crate::storage::applied_state::State;
@@ -220,6 +221,11 @@ impl<H: Host> RaftNode<H> {
             Leader::Other(member) => Some(member),
             Leader::Nobody => None,
         }
+    }
+
+    /// Asks every member which model versions it supports.
+    pub async fn supported_versions(&self) -> SupportedVersions {
+        SupportedVersions::ask(&self.peers, self.monitor.supported_version()).await
     }
 
     pub fn check_running(&self) -> Result<(), String> {

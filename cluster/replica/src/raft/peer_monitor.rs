@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use holdfast_model::{MODEL_VERSION, UtcMillis};
+use holdfast_model::{LOWEST_SERVED_VERSION, MODEL_VERSION, UtcMillis};
 use openraft::AsyncRuntime;
 use openraft::alias::InstantOf;
 use parking_lot::Mutex;
@@ -40,6 +40,7 @@ pub struct PeerMonitor<H: Host> {
     started: (UtcMillis, Moment<H>),
     /// The Unix time of the last completed backup from any member.
     pub last_backup_seconds: AtomicU64,
+    holds_model_version: bool,
     observed: Mutex<Observations<H>>,
 }
 
@@ -81,6 +82,7 @@ impl<H: Host> PeerMonitor<H> {
         state: Arc<State>,
         clock: Arc<Clock<InstantOf<Types<H>>>>,
         wall: WallClock,
+        holds_model_version: bool,
     ) -> Self {
         let started = (wall(), Moment::now());
         Self {
@@ -90,6 +92,7 @@ impl<H: Host> PeerMonitor<H> {
             wall,
             started,
             last_backup_seconds: AtomicU64::new(0),
+            holds_model_version,
             observed: Mutex::default(),
         }
     }
@@ -104,7 +107,15 @@ impl<H: Host> PeerMonitor<H> {
     /// This member's own report.
     pub fn report(&self) -> PeerReport {
         let last_backup_seconds = self.last_backup_seconds.load(Ordering::Relaxed);
-        PeerReport { wall: (self.wall)(), model_version: MODEL_VERSION, last_backup_seconds }
+        PeerReport { wall: (self.wall)(), model_version: self.supported_version(), last_backup_seconds }
+    }
+
+    /// The highest model version to which this member lets a leader raise the cluster.
+    pub fn supported_version(&self) -> u32 {
+        if !self.holds_model_version {
+            return MODEL_VERSION;
+        }
+        self.state.look(|at| at.inventory.model_version()).max(LOWEST_SERVED_VERSION)
     }
 
     /// The current time: this machine's, unless the other voters' clocks show that it is wrong.
@@ -189,7 +200,8 @@ impl<H: Host> PeerMonitor<H> {
         };
         link.round_trips.push_front(round_trip);
         link.round_trips.truncate(KEPT_ROUND_TRIPS);
-        link.model_version = report.map(|report| report.model_version);
+        // A release that has no report supports too little in any case.
+        link.model_version = Some(report.map_or(1, |report| report.model_version));
         // A response can be older than its time limit if this process was paused.
         if round_trip <= REPORT_TIMEOUT {
             link.clock = report.map(|report| (later(report.wall, round_trip / 2), Moment::now()));

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_model::{MODEL_VERSION, Seq, codec};
+use holdfast_model::{Seq, codec};
 use openraft::alias::{EntryOf, InstantOf};
 use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderRequest, VoteRequest, VoteResponse};
 use openraft::{EntryPayload, Instant, Raft};
@@ -146,7 +146,7 @@ impl<H: Host> Service<H> {
             })),
             PeerRequest::Impediment => Ok(PeerResponse::Impediment(self.0.state.impediment())),
             PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
-            PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(MODEL_VERSION)),
+            PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(self.0.monitor.supported_version())),
             PeerRequest::ClusterTime => Ok(PeerResponse::ClusterTime(self.0.clock.reading())),
             PeerRequest::Report => Ok(PeerResponse::Report(self.0.monitor.report())),
             PeerRequest::LedgerGap => Ok(PeerResponse::LedgerGap(self.0.state.ledger.gap())),

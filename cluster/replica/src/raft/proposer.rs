@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, MAX_CLOCK_STEP_MS,
-    MODEL_VERSION, Refusal, Reply, Request, Setting, codec,
+    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, LOWEST_SERVED_VERSION,
+    MAX_CLOCK_STEP_MS, Refusal, Reply, Request, Setting, codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -32,8 +32,8 @@ use crate::raft::cluster_clock::Clock;
 use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
 use crate::raft::state_machine::Machine;
+use crate::raft::versions::SupportedVersions;
 use crate::storage::applied_state::State;
-use crate::transport::PROBE_TIMEOUT;
 use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::Peers;
 use crate::types::{Proposal, Types};
@@ -124,11 +124,13 @@ impl<H: Host> Proposer<H> {
             permit.merge(proposer.inflight.take(needed - 1).await);
             proposer.wait_for_current_term().await;
             proposer.monitor.compare_clocks().await;
-            proposer.initialize_new_cluster().await;
+            if !(proposer.initialize_new_cluster().await && proposer.leave_old_rules().await) {
+                return;
+            }
             let lookup = proposer.lookups.run(&mut callers).await;
             // The term may have changed meanwhile.
             proposer.wait_for_current_term().await;
-            if !proposer.raft.is_leader() {
+            if !proposer.raft.is_leader() || proposer.has_old_rules() {
                 callers.into_iter().for_each(QueuedCommands::give_back);
                 continue;
             }
@@ -184,45 +186,65 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// Proposes a new cluster's initial settings and waits for them, so that they cannot overwrite an operator's settings.
-    async fn initialize_new_cluster(&self) {
+    /// Proposes a new cluster's initial settings and waits for them, so that they cannot overwrite an operator's settings. Returns
+    /// false if openraft has stopped.
+    async fn initialize_new_cluster(&self) -> bool {
         while self.raft.is_leader() && self.is_new_cluster() {
             let mut commands = vec![Command::Configure { changes: vec![FIRST_SETTING] }];
-            if !self.has_older_member().await {
-                commands.push(Command::RaiseModelVersion { to: MODEL_VERSION });
-            }
-            let requests = commands.into_iter().map(|command| Request { command, key: None, actor: None });
-            let proposal = self.proposal(requests.collect());
-            let (is_proposed, written) = self.write(proposal).await;
-            if !is_proposed {
-                // openraft has stopped. The next proposal fails too and ends the task.
-                return;
-            }
-            if !matches!(written.await, Ok(Ok(_))) {
-                H::Runtime::sleep(POLL_INTERVAL).await;
+            // A member that does not respond is assumed to run this release, so that a crash does not leave a new cluster on old rules.
+            let version = self.supported_versions().await.lowest().filter(|it| *it >= LOWEST_SERVED_VERSION);
+            commands.extend(version.map(|to| Command::RaiseModelVersion { to }));
+            if !self.write_own(commands).await {
+                return false;
             }
         }
+        true
+    }
+
+    /// Raises a state that is too old to be served, as soon as a quorum supports that. A member of an earlier release stops at the
+    /// entry. Without such a quorum, `membership::upgrade` transfers the leadership. Returns false if openraft has stopped.
+    async fn leave_old_rules(&self) -> bool {
+        while self.raft.is_leader() && self.has_old_rules() {
+            let voter_sets = self.state.look(|at| at.membership.voters.clone());
+            if !self.supported_versions().await.has_quorum_for(LOWEST_SERVED_VERSION, &voter_sets) {
+                H::Runtime::sleep(POLL_INTERVAL).await;
+                continue;
+            }
+            // The term may have changed meanwhile.
+            self.wait_for_current_term().await;
+            if !self.has_old_rules() {
+                break;
+            }
+            tracing::info!(
+                "raising the model version to {LOWEST_SERVED_VERSION}, the lowest that this release serves"
+            );
+            if !self.write_own(vec![Command::RaiseModelVersion { to: LOWEST_SERVED_VERSION }]).await {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Proposes an entry that has no caller, and waits for its outcome. Returns false if openraft has stopped.
+    async fn write_own(&self, commands: Vec<Command>) -> bool {
+        let requests = commands.into_iter().map(|command| Request { command, key: None, actor: None });
+        let (is_proposed, written) = self.write(self.proposal(requests.collect())).await;
+        if is_proposed && !matches!(written.await, Ok(Ok(_))) {
+            H::Runtime::sleep(POLL_INTERVAL).await;
+        }
+        is_proposed
+    }
+
+    async fn supported_versions(&self) -> SupportedVersions {
+        SupportedVersions::ask(&self.peers, self.monitor.supported_version()).await
+    }
+
+    fn has_old_rules(&self) -> bool {
+        self.state.look(|at| at.inventory.model_version()) < LOWEST_SERVED_VERSION
     }
 
     fn is_new_cluster(&self) -> bool {
         self.state.look(|at| at.inventory.utc_offset_ms().is_none())
-    }
-
-    /// Whether any member supports only an older model version (version of the state machine's rules) than this release, which
-    /// happens when a cluster is upgraded before its first write. A member that does not respond is assumed to run this release, so
-    /// that one crashed member does not leave a new cluster on the oldest version.
-    async fn has_older_member(&self) -> bool {
-        for peer in self.peers.others() {
-            if self
-                .peers
-                .model_version(&peer, PROBE_TIMEOUT)
-                .await
-                .is_ok_and(|version| version < MODEL_VERSION)
-            {
-                return true;
-            }
-        }
-        false
     }
 
     /// Waits for the commands of the next entry. Returns an empty list if the entry is needed only to advance cluster time.
@@ -245,7 +267,9 @@ impl<H: Host> Proposer<H> {
     }
 
     fn next_tick(&self) -> Option<ClusterTime> {
-        if self.is_new_cluster() || (self.raft.is_leader() && self.is_logged_time_ahead()) {
+        if self.is_new_cluster()
+            || (self.raft.is_leader() && (self.has_old_rules() || self.is_logged_time_ahead()))
+        {
             return Some(ClusterTime(0));
         }
         self.state

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_model::LOWEST_SERVED_VERSION;
 use openraft::alias::InstantOf;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Instant as _, LinearizerOption, Raft};
@@ -12,6 +13,7 @@ use tokio::sync::{Notify, oneshot};
 
 use crate::host::Host;
 use crate::raft::state_machine::Machine;
+use crate::storage::applied_state::State;
 use crate::transport::peer_client::Peers;
 use crate::types::Types;
 
@@ -25,13 +27,14 @@ pub struct ReadRounds<H: Host> {
     /// [`Options::read_lease`](crate::Options::read_lease).
     lease: Duration,
     peers: Peers<H>,
+    state: Arc<State>,
     waiting: Mutex<Vec<oneshot::Sender<Option<u64>>>>,
     arrived: Notify,
 }
 
 impl<H: Host> ReadRounds<H> {
-    pub fn new(lease: Duration, peers: Peers<H>) -> Self {
-        Self { lease, peers, waiting: Mutex::default(), arrived: Notify::new() }
+    pub fn new(lease: Duration, peers: Peers<H>, state: Arc<State>) -> Self {
+        Self { lease, peers, state, waiting: Mutex::default(), arrived: Notify::new() }
     }
 
     /// Returns a Raft read index from an attempt (round) that started after this call. Returns `None` if the attempt failed,
@@ -72,8 +75,11 @@ impl<H: Host> ReadRounds<H> {
     }
 
     /// Returns the read index once a quorum has confirmed this member's leadership, either now or within the read lease. Returns
-    /// `None` if this member is not the leader or gets no confirmation.
+    /// `None` if this member is not the leader, gets no confirmation, or has yet to raise a state that is too old to be served.
     pub async fn leader_index(&self, raft: &Raft<Types<H>, Machine<H>>) -> Option<u64> {
+        if self.state.look(|at| at.inventory.model_version()) < LOWEST_SERVED_VERSION {
+            return None;
+        }
         let since = InstantOf::<Types<H>>::now() - self.lease;
         let linearizer =
             raft.get_read_linearizer(LinearizerOption::new(Some(self.lease), true)).await.ok()?;

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{ARCHIVE_VERSION, ClusterTime, Command, Inventory, Request, Seq};
+use holdfast_model::{ClusterTime, Command, Inventory, Request, Seq};
 use openraft::AsyncRuntime;
 
 use super::RaftNode;
@@ -47,8 +47,7 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
 
 fn has_retention(inventory: &Inventory) -> bool {
     let retention = inventory.config().retention;
-    inventory.model_version() >= ARCHIVE_VERSION
-        && (retention.ledger_ms > 0 || retention.ledger_bytes > 0 || inventory.ledger_start() > Seq(1))
+    retention.ledger_ms > 0 || retention.ledger_bytes > 0 || inventory.ledger_start() > Seq(1)
 }
 
 fn ledger_trim(state: &State, now: ClusterTime) -> Result<Option<Command>, LedgerError> {

@@ -87,4 +87,7 @@ pub struct Options {
     pub read_lease: Duration,
     /// How often to compare the state digest with other members. `None` disables the check.
     pub compare_every: Option<Duration>,
+    /// How long every member must have supported the newest model version before the leader raises the cluster to it. With `None`,
+    /// this member holds the version: it reports no support for a newer one, so no leader raises it.
+    pub raise_model_version_after: Option<Duration>,
 }

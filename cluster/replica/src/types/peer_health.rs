@@ -47,6 +47,6 @@ pub struct PeerHealth {
     pub round_trip: Option<Duration>,
     /// How far its wall clock is ahead of this member's.
     pub clock_ahead_ms: Option<i64>,
-    /// The highest model version that it supports, if it has told that.
+    /// The highest model version that it supported when it last responded.
     pub model_version: Option<u32>,
 }

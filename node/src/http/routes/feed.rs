@@ -12,11 +12,10 @@ use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint, gzip};
-use holdfast_model::{Inventory, SHOP_FLOOR_VERSION, StoreId};
+use holdfast_model::{Inventory, StoreId};
 
 use super::store_copy;
 use crate::auth::Principal;
-use crate::errors::of_read_error;
 use crate::feed::{FeedQuery, Filter, Format, Reader, SnapshotKind, SnapshotStream, SubscribeOptions};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -53,9 +52,6 @@ async fn feed(State(app): State<App>, principal: Principal, uri: Uri, headers: H
     let room = app.feed().admit()?;
     let epoch = app.feed().epoch()?;
     let after = app.feed().start(cursor, &epoch, app.request_timeout()).await?;
-    if asked.filter.needs_order_stores() {
-        check_events_have_stores(&app).await?;
-    }
     let check_access = access_check(app.clone(), principal.clone());
     let scope = match asked.is_restricted {
         true => Some(asked.filter.stores.as_slice().into()),
@@ -76,25 +72,6 @@ fn access_check(app: App, Principal(caller): Principal) -> impl FnMut() -> Resul
             app.auth().check_stream(app.replica(), caller)
         }
         _ => Ok(()),
-    }
-}
-
-/// Refuses a subscription to a store's order events while the cluster does not record their stores, because it would stay silent.
-async fn check_events_have_stores(app: &App) -> Result<(), Problem> {
-    let version = || app.replica().read(Inventory::model_version);
-    if version() < SHOP_FLOOR_VERSION {
-        // This node may not have applied the new version yet.
-        app.replica().read_barrier(app.request_timeout()).await.map_err(|error| of_read_error(&error))?;
-    }
-    match version() {
-        SHOP_FLOOR_VERSION.. => Ok(()),
-        version => Err(Problem::new(
-            ErrorCode::ModelVersion,
-            format!(
-                "selecting order events by store needs model version {SHOP_FLOOR_VERSION}, and the cluster is at {version}; \
-                 finish the upgrade, or subscribe without storeId"
-            ),
-        )),
     }
 }
 

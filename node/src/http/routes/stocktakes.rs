@@ -65,8 +65,7 @@ async fn check_category(app: &App, body: &NewStocktake) -> Result<(), Problem> {
     let (Some(category), store) = (&body.category, &body.store_id) else { return Ok(()) };
     await_consistency(app, &parse_query(&Uri::default(), &[])?).await?;
     let is_mistyped = app.replica().read(|inventory| {
-        inventory.model_version() >= model::VERSION_9
-            && inventory.store_row_count(store) > 0
+        inventory.store_row_count(store) > 0
             && body.stocktake_id.is_none_or(|id| inventory.stocktake(id).is_none())
             && inventory.stocked_in_category(store, category, 1).is_empty()
     });

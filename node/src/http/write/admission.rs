@@ -3,7 +3,7 @@
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{Effect, Inventory, Refusal, Request};
-use holdfast_replica::{AdminError, Submitted};
+use holdfast_replica::Submitted;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -14,9 +14,6 @@ use super::request::BufferedRequest;
 use super::{admin, cost_dates, extreme_values, retention_floor, version_gate};
 use crate::auth::{Principal, check_commands};
 use crate::http::App;
-
-/// The oldest model version (version of the state machine's rules), which every release supports.
-const FIRST_MODEL_VERSION: u32 = 1;
 
 /// The commands that a step refuses, by their position in the submission. The others go ahead.
 type Refusals = Vec<(usize, Refusal)>;
@@ -48,13 +45,11 @@ pub async fn before_proposing(
     deadline: Instant,
 ) -> Result<(), Attempt<Submitted>> {
     check_disk_space(app, &requests.lock()).map_err(Attempt::Refused)?;
-    let needed = model_version_of(&requests.lock());
-    ensure_model_version(app, needed, deadline).await.map_err(Attempt::of_admin_error)?;
     let extreme = extreme_values::find(&requests.lock());
     if !extreme.is_empty() {
         Box::pin(extreme_values::clamp(app, requests, extreme, deadline)).await?;
     }
-    guards.attach(app, &mut requests.lock());
+    guards.attach(&mut requests.lock());
     Ok(())
 }
 
@@ -90,25 +85,4 @@ fn check_disk_space(app: &App, requests: &[Request]) -> Result<(), Problem> {
         return Err(Problem::new(ErrorCode::StorageLow, detail));
     }
     Ok(())
-}
-
-fn model_version_of(requests: &[Request]) -> u32 {
-    requests.iter().map(|request| request.command.needed_model_version()).max().unwrap_or_default()
-}
-
-/// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version
-/// cannot be proposed before then, because a member on an older release could not decode them. `version_gate` has withheld
-/// those that must not raise it.
-///
-/// # Errors
-/// If a member does not support that version or does not respond.
-async fn ensure_model_version(app: &App, needed: u32, deadline: Instant) -> Result<(), AdminError> {
-    let replica = app.replica();
-    if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
-        return Ok(());
-    }
-    let left = deadline.saturating_duration_since(Instant::now());
-    let raised = Box::pin(replica.raise_model_version(Some(needed), left)).await;
-    // A new cluster's first entry, or another request, may have raised the version beyond `needed` meanwhile.
-    if needed <= replica.read(Inventory::model_version) { Ok(()) } else { raised }
 }

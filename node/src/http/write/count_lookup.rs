@@ -5,8 +5,7 @@
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
-    Command, CountBasis, CountLookup, Inventory, ItemId, Record, Refusal, Reply, Request, ReversalLookup,
-    ReversalQuery, Seq, StoreId,
+    Command, CountLookup, Record, Refusal, Reply, Request, ReversalLookup, ReversalQuery, Seq,
 };
 use holdfast_replica::storage::ledger::Reader;
 use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted};
@@ -191,13 +190,9 @@ pub enum Interrupted {
     Failed(Problem),
 }
 
-/// Reads the ledger for a stock count that was taken as of an earlier time or sequence number. Stores the result in `command`, in
-/// the form that the cluster's model version (the version of the state machine's rules) requires.
+/// Reads the ledger for a stock count that was taken as of an earlier time or sequence number. Stores the result in `command`.
 fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Result<(), Problem> {
     let Some(query) = replica.read(|inventory| inventory.count_query(command, replica.utc_now())) else {
-        if let Command::Count { store, item, as_of: Some(basis), .. } = command {
-            *basis = version_2_basis(replica, store, item, basis.seq)?;
-        }
         return Ok(());
     };
     command.attach_lookup(match query.run(|seq| turn.read(seq)) {
@@ -218,35 +213,6 @@ fn find_originals(
         Err(Interrupted::Trimmed(_)) => Ok(ReversalLookup::OutOfReach),
         Err(Interrupted::Failed(problem)) => Err(problem),
     }
-}
-
-/// Finds a row's on-hand quantity right after the ledger record `seq`. Versions 1 and 2 of the state machine's rules need it to
-/// apply a stock count with `asOfSeq`.
-fn version_2_basis(
-    replica: &Replica,
-    store: &StoreId,
-    item: &ItemId,
-    seq: Seq,
-) -> Result<CountBasis, Problem> {
-    if seq > replica.applied_seq() {
-        // The sequence might be committed by the time the count is applied, and must still be refused then.
-        return Ok(CountBasis { seq: Seq(u64::MAX), on_hand: None });
-    }
-    let row = replica.read(|inventory| inventory.row(store, item));
-    // A row that has not moved since needs no ledger, which may be trimmed.
-    if let Some(row) = row.as_ref().filter(|row| row.last_seq <= seq) {
-        return Ok(CountBasis { seq, on_hand: Some(row.on_hand()) });
-    }
-    let on_hand = match row.map(|row| replica.at(row.last_seq, seq)) {
-        None => None,
-        Some(Ok(movement)) => movement.map(|movement| movement.on_hand()),
-        // Trimmed on every member: the model refuses it. Otherwise this node has lost part of its ledger.
-        Some(Err(LedgerError::Compacted { oldest })) if oldest <= replica.read(Inventory::ledger_start) => {
-            None
-        }
-        Some(Err(error)) => return Err(of_ledger_error(&error)),
-    };
-    Ok(CountBasis { seq, on_hand })
 }
 
 fn timed_out() -> Problem {

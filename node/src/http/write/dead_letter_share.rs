@@ -1,5 +1,5 @@
 //! Admission control that keeps a store from filling the dead-letter queue for the others. The write path calls it on the leader,
-//! before proposing, so it needs no particular model version.
+//! before proposing.
 //!
 //! The rule applies to the number of letters and to their size alike, in each [`LetterRoom`] by itself:
 //!

@@ -4,9 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{
-    Command, Description, Inventory, Request, RowKey, SHOP_FLOOR_VERSION, StoreId, VERSION_8, share_scopes,
-};
+use holdfast_model::{Command, Description, Request, RowKey, StoreId, share_scopes};
 use holdfast_replica::{SubmitError, Submitted};
 
 use crate::http::App;
@@ -24,18 +22,14 @@ pub struct Guards<'a> {
 }
 
 impl Guards<'_> {
-    /// Adds the guards to `requests`. A guard must not raise the model version, so an older cluster has only the node's checks.
-    pub fn attach(&self, app: &App, requests: &mut [Request]) {
+    /// Adds the guards to `requests`.
+    pub fn attach(&self, requests: &mut [Request]) {
         if self.stores.is_none() && self.only_row.is_none() && !self.own_only && self.staff.is_none() {
-            return;
-        }
-        let version = app.replica().read(Inventory::model_version);
-        if version < SHOP_FLOOR_VERSION {
             return;
         }
         for Request { command, .. } in requests {
             let own_only = self.own_only && command.undoes();
-            if version >= VERSION_8 && (own_only || self.staff.is_some()) {
+            if own_only || self.staff.is_some() {
                 *command = std::mem::replace(command, Command::Tick)
                     .with_tagged(|tagged| (tagged.own_only, tagged.staff) = (own_only, self.staff.clone()));
             }

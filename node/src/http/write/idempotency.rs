@@ -22,10 +22,6 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_
 /// The maximum length of an idempotency key, without quotes and escapes.
 pub const MAX_KEY_BYTES: usize = 255;
 
-/// The first model version at which every member understands quoted keys. Before it, a key is stored as it was sent, so that a
-/// leader that runs an older release still recognizes a retry.
-const QUOTED_KEYS_VERSION: u32 = 3;
-
 /// The text of a valid idempotency key.
 pub struct KeyText {
     sent: String,
@@ -185,7 +181,7 @@ impl Aliases {
         let is_stored = |key| inventory.has_idempotency_key(key);
         for &(position, alias) in &self.keys {
             let key = &mut requests[position].key;
-            if self.replaces(*key, alias, inventory.model_version(), is_stored) {
+            if self.replaces(*key, alias, is_stored) {
                 *key = Some(alias);
             }
         }
@@ -204,9 +200,7 @@ impl Aliases {
         let choose = |history: &History<'_>| {
             let is_stored = |key| history.has_idempotency_key(key);
             let mut chosen = self.keys.clone();
-            chosen.retain(|&(position, alias)| {
-                self.replaces(requests[position].key, alias, history.model_version(), is_stored)
-            });
+            chosen.retain(|&(position, alias)| self.replaces(requests[position].key, alias, is_stored));
             chosen
         };
         let chosen = replica.read_history(timeout, choose).await?;
@@ -217,15 +211,8 @@ impl Aliases {
     }
 
     /// Whether a request must use `alias` instead of the key that was `sent`.
-    fn replaces(
-        &self,
-        sent: Option<Key>,
-        alias: Key,
-        model_version: u32,
-        is_stored: impl Fn(Key) -> bool,
-    ) -> bool {
-        let prefers_alias = self.is_quoted && model_version >= QUOTED_KEYS_VERSION;
-        (prefers_alias || is_stored(alias)) && !sent.is_some_and(is_stored)
+    fn replaces(&self, sent: Option<Key>, alias: Key, is_stored: impl Fn(Key) -> bool) -> bool {
+        (self.is_quoted || is_stored(alias)) && !sent.is_some_and(is_stored)
     }
 }
 

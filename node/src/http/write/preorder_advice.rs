@@ -2,7 +2,7 @@
 //! releases, cannot tell that from any other shortage, so the advice follows from the command.
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Command, FulfillmentMode, Goods, Inventory, OrderAction, Refusal, VERSION_8};
+use holdfast_model::{Command, FulfillmentMode, Goods, Inventory, OrderAction, Refusal};
 
 use crate::http::App;
 
@@ -38,7 +38,7 @@ pub fn add(app: &App, advice: Option<&str>, refusal: &Refusal, mut problem: Prob
     if let Some(advice) = advice
         && problem.code == ErrorCode::InsufficientStock
         && !problem.more.contains_key("cause")
-        && app.replica().read(|inventory| inventory.model_version() >= VERSION_8 && has_incoming(inventory))
+        && app.replica().read(has_incoming)
     {
         problem.detail = format!("{}; {advice}", problem.detail);
     }

@@ -26,6 +26,7 @@ fn tasks_on(builder: &mut Builder) -> usize {
         snapshot_min_log_bytes: u64::MAX,
         read_lease: Duration::ZERO,
         compare_every: None,
+        raise_model_version_after: Some(Duration::from_secs(60)),
     };
     let runtime = builder.enable_all().build().unwrap();
     runtime.block_on(async {

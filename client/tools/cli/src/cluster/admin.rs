@@ -51,7 +51,7 @@ pub enum ClusterCommand {
         /// Node ID of the new leader. Defaults to the most up-to-date member that can accept writes
         to: Option<u64>,
     },
-    /// Raise the state machine's version, once every node runs a release that supports it
+    /// Finish an upgrade now, instead of a minute after every node runs the new release
     RaiseModelVersion {
         /// Target model version. Defaults to the highest that the leader supports
         to: Option<u32>,

@@ -43,10 +43,9 @@ pub async fn doctor(client: &Client, retired: Option<String>, out: &Output) -> C
     }
     if let Some(letters) = report.dead_letters.as_ref().filter(|it| it.failures + it.notices > 0) {
         out.line(&format!(
-            "Dead letters: {} not booked or delivered, and {} ({} about receipts). See `holdfast dead-letter groups`.",
+            "Dead letters: {} not booked or delivered, and {}. See `holdfast dead-letter groups`.",
             letters.failures,
-            counted(letters.notices as usize, "notice"),
-            letters.receipt_notices
+            counted(letters.notices as usize, "notice")
         ))?;
     }
     let count = |level| report.findings.iter().filter(|finding| finding.level == level).count();

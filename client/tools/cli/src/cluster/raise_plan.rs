@@ -1,17 +1,18 @@
-//! `holdfast cluster raise-model-version --dry-run`. It sends only reads, so a node of an older release cannot take it for a raise.
-
-use std::collections::BTreeSet;
+//! `holdfast cluster raise-model-version --dry-run`.
 
 use comfy_table::Table;
 use holdfast_engines::cluster::members::status_with_leader;
 use holdfast_engines::output::Output;
-use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::table;
 use holdfast_sdk::api::{ErrorCode, Problem, RaisePlan};
 use holdfast_sdk::{Client, Error};
 
 pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
-    let plan = fetch(client, to).await?.with_warnings();
+    // The leader's view decides a real raise.
+    let status = status_with_leader(client).await?;
+    let node = status.leader.as_ref().map_or(&client.endpoints()[0], |leader| &leader.http);
+    let plan = client.raise_plan_of(node, to).await?;
     out.line(&format!("current model version: {}", plan.current))?;
     out.line(&format!("target model version: {}", plan.target))?;
     out.print(&plan, members_table)?;
@@ -20,9 +21,6 @@ pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
         for result in &change.results {
             out.line(&format!("  - {result}"))?;
         }
-    }
-    for (version, warning) in plan.changes.iter().filter_map(|it| Some((it.version, it.warning.as_ref()?))) {
-        out.line(&format!("\nWARNING for version {version}: {warning}\n"))?;
     }
     if plan.irreversible {
         out.line("The raise cannot be undone: a release that lacks the version can then no longer run a node or restore a newer backup.")?;
@@ -33,35 +31,13 @@ pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
     if let Some(newest) = newest.filter(|newest| to.is_none() && *newest > plan.target) {
         let older = plan.members.iter().filter(|member| member.highest < Some(newest));
         let older = Vec::from_iter(older.map(|member| member.id.to_string())).join(", ");
-        out.line(&format!("The target is the leader's highest version. For version {newest}, first upgrade these members: {older}."))?;
+        out.line(&format!("The target is the leader's highest version. For version {newest}, first upgrade these members, or restart them without --hold-model-version: {older}."))?;
     }
     out.line("This was a dry run: nothing was changed.")?;
     match plan.refusal {
         Some(reason) => Err(Error::Refused(Box::new(Problem::new(ErrorCode::ModelVersion, reason))).into()),
         None => Ok(()),
     }
-}
-
-/// Gets the plan from the first node that serves one. The leader comes first, because its view decides a real raise.
-async fn fetch(client: &Client, to: Option<u32>) -> Result<RaisePlan, Failure> {
-    let status = status_with_leader(client).await?;
-    let members = status.leader.iter().chain(&status.members).map(|member| &member.http);
-    let mut tried = BTreeSet::new();
-    let mut unavailable = None;
-    for node in members.chain(client.endpoints()).filter(|node| tried.insert(*node)) {
-        match client.raise_plan_of(node, to).await {
-            Ok(plan) => return Ok(plan),
-            Err(Error::Refused(problem)) if problem.code == ErrorCode::MethodNotAllowed => {}
-            Err(error @ Error::Unavailable { .. }) => unavailable = Some(error),
-            Err(error) => return Err(error.into()),
-        }
-    }
-    let too_old = format!(
-        "the cluster is at model version {}, and every member runs release 0.4 or earlier, which cannot preview a raise: \
-         upgrade the nodes first; nothing was changed",
-        status.model_version
-    );
-    Err(unavailable.map_or(Failure::Check(too_old), Failure::Sdk))
 }
 
 fn members_table(plan: &RaisePlan) -> Table {

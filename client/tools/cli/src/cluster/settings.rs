@@ -8,7 +8,7 @@ use holdfast_engines::output::tables::{numbers, table};
 use holdfast_sdk::api::{ErrorCode, Settings};
 use holdfast_sdk::{Client, Error};
 
-use crate::cluster::setting_change::{Change, change, needed_version, unknown_setting, validate};
+use crate::cluster::setting_change::{Change, change, unknown_setting, validate};
 use crate::cluster::setting_loss::loss_of;
 use crate::confirmation::Confirmation;
 
@@ -28,7 +28,7 @@ pub enum ConfigCommand {
     /// Example: holdfast cluster config set ledgerRetentionMs=400d ledgerRetentionBytes=500GB
     Set {
         /// Settings to change, each as NAME=VALUE. A name that ends in Ms also takes a duration, as in maxTtlMs=7d, and one that
-        /// ends in Bytes a size, as in 3GB or 64MiB. requireKnownStores and receiptNotices take true or false
+        /// ends in Bytes a size, as in 3GB or 64MiB. requireKnownStores takes true or false
         #[arg(required = true, value_parser = change)]
         changes: Vec<Change>,
         #[command(flatten)]
@@ -94,11 +94,6 @@ fn archived_records_at_risk(error: &Error) -> Option<u64> {
 
 fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
-        if let Some(version) = needed_version(unknown) {
-            return Err(Failure::Usage(format!(
-                "{unknown} needs model version {version}: upgrade every node, then run `holdfast cluster raise-model-version`"
-            )));
-        }
         return Err(Failure::Usage(unknown_setting(unknown)));
     }
     Ok(all.into_iter().filter(|(name, _)| names.is_empty() || names.contains(name)).collect())
@@ -113,8 +108,6 @@ mod tests {
         let all: Settings = [("a".to_owned(), 1), ("b".to_owned(), 2)].into();
         assert_eq!(chosen(all.clone(), &[]).ok(), Some(all.clone()));
         assert_eq!(chosen(all.clone(), &["b".to_owned()]).ok(), Some([("b".to_owned(), 2)].into()));
-        let newer = chosen(all.clone(), &["ledgerRetentionMs".to_owned()]);
-        assert!(newer.is_err_and(|failure| failure.text().contains("needs model version 6")));
         assert!(chosen(all, &["c".to_owned()]).is_err());
     }
 }

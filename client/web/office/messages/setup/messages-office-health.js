@@ -177,14 +177,19 @@ export const checks = messages({
     pt: "Não consta nenhum backup das últimas 26 horas. Faça um e agende os próximos.",
   },
   model_version_raisable: {
-    en: "An upgrade is installed, but its new features are off until your operator turns them on.",
-    es: "Hay una actualización instalada, pero sus funciones nuevas no se activan hasta que el equipo técnico lo decida.",
-    pt: "Há uma atualização instalada, mas os novos recursos só funcionam quando a equipe técnica os ativar.",
+    en: "An upgrade is not finished, so its new features are off. It finishes once every server runs the new release, unless your operator holds it back.",
+    es: "Hay una actualización sin terminar, así que sus funciones nuevas no están activas. Termina cuando todos los servidores tienen la nueva versión, salvo que el equipo técnico la retenga.",
+    pt: "Há uma atualização não concluída, por isso os novos recursos estão desativados. Ela termina quando todos os servidores têm a nova versão, a menos que a equipe técnica a retenha.",
+  },
+  release_too_old: {
+    en: "A server runs a release that is too old. Stop all servers, and start them with the new release.",
+    es: "Un servidor tiene una versión demasiado antigua. Detenga todos los servidores e inícielos con la nueva versión.",
+    pt: "Um servidor tem uma versão antiga demais. Pare todos os servidores e inicie-os com a nova versão.",
   },
   node_unchecked: {
-    en: "A server did not run its checks. Check its version and its load.",
-    es: "Un servidor no hizo sus comprobaciones. Revise su versión y su carga.",
-    pt: "Um servidor não fez suas verificações. Confira a versão e a carga.",
+    en: "A server did not run its checks. Check its load.",
+    es: "Un servidor no hizo sus comprobaciones. Revise su carga.",
+    pt: "Um servidor não fez suas verificações. Confira a carga.",
   },
   orders_never_expire: {
     en: "Many old unpaid orders have no deadline and keep their stock reserved. Cancel the abandoned ones.",

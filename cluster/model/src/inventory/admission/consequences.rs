@@ -2,8 +2,7 @@
 //! refunds. Their own limits bound it, so it refuses no single command.
 
 use super::Admission;
-use super::work::{DELIVERY, HISTORY, SCANNED};
-use crate::collections::btree::set_of;
+use super::work::{HISTORY, SCANNED};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::keys::{IndexKey, ReferenceMatch};
 use crate::{
@@ -25,11 +24,10 @@ impl Admission<'_> {
     pub(super) fn consequent_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
         match command.plain() {
             Command::Reserve { .. } | Command::Confirm { .. } | Command::Release { .. } => 0,
-            _ if !self.inventory.rules().pending_matches => 0,
             _ => {
                 self.settling_work(command, change)
                     + self.tracking_work(command, rows)
-                    + self.pairing_work(command, rows, change)
+                    + self.filing_work(command, rows, change)
                     + self.voiding_work(command)
                     + self.withdrawing_work(command, change)
             }
@@ -107,37 +105,6 @@ impl Admission<'_> {
         work
     }
 
-    /// Under model version 8, a report reads the others of its order. A store's return, a void or a reversal may also book them again.
-    fn pairing_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
-        if self.inventory.rules().filed_reports {
-            return self.filing_work(command, rows, change);
-        }
-        let (is_tracked, may_rebook) = match command.plain() {
-            Command::Order { action: OrderAction::Return(_), .. } => (true, false),
-            Command::Reverse(_) => (false, true),
-            Command::StoreEvent(event) if matches!(event.kind, StoreEventKind::Fulfillment { .. }) => {
-                return 0;
-            }
-            _ if command.event().is_some() => (command.voided_event().is_none(), true),
-            _ => return 0,
-        };
-        let orders = self.inventory.needed_records(command).filter_map(|id| match id {
-            ArchiveId::Order(order) => Some(IndexKey::pairing(order)),
-            _ => None,
-        });
-        let mut work = 0;
-        for key in set_of(orders) {
-            let (events, lines) = self.waiting_under(key);
-            work += if may_rebook { lines * REBOOKED + events * change } else { lines * HISTORY };
-            if is_tracked {
-                work += rows * TRACKED;
-                let (events, lines) = self.footprint.waiting.entry(key).or_default();
-                (*events, *lines) = (*events + 1, *lines + rows);
-            }
-        }
-        work
-    }
-
     /// The index key of the receipts that name the command's transfer by its reference.
     fn reference_of_transfer(&self, command: &Command) -> Option<IndexKey> {
         if let Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } =
@@ -163,22 +130,22 @@ impl Admission<'_> {
     fn tracking_work(&mut self, command: &Command, rows: u64) -> u64 {
         let awaited = self.awaited_by(command).unwrap_or_default();
         let mut work = if awaited.is_empty() { 0 } else { (1 + rows) * TRACKED };
-        for (key, deliveries) in awaited {
-            work += self.waiting_under(key).1 * SCANNED + deliveries * DELIVERY;
+        for key in awaited {
+            work += self.waiting_under(key).1 * SCANNED;
             let (events, lines) = self.footprint.waiting.entry(key).or_default();
             (*events, *lines) = (*events + 1, *lines + rows);
         }
         work
     }
 
-    /// The index keys under which a report may wait, each with the number of deliveries that are searched for its reference.
-    fn awaited_by(&self, command: &Command) -> Option<Vec<(IndexKey, u64)>> {
+    /// The index keys under which a report may wait.
+    fn awaited_by(&self, command: &Command) -> Option<Vec<IndexKey>> {
         let (store, named, kind, reference) = match command.plain() {
             Command::StoreEvent(event) => match &event.kind {
                 StoreEventKind::Scan { code, kind } => {
                     (&event.store, ItemRef::Code(code.clone()), *kind, event.reference.as_ref()?)
                 }
-                _ => return Some(vec![(IndexKey::document(event.document()?), 0)]),
+                _ => return Some(vec![IndexKey::document(event.document()?)]),
             },
             _ => {
                 let fact = command.fact().filter(|_| command.options().tagged.run.is_none())?;
@@ -190,11 +157,8 @@ impl Admission<'_> {
             .inventory
             .goods_of(&named, Quantity::ONE, QtyRule::Stated(QtyCounts::Units), command.occurred_at(), None)
             .ok()?;
-        let awaited = goods.iter().map(|(item, _)| {
-            let deliveries = self.inventory.find_row(store, item).map_or(0, |row| self.deliveries_on(row));
-            (ReferenceMatch::under(self.inventory.rules()).index_key(store, item, reference), deliveries)
-        });
-        Some(awaited.collect())
+        let matching = ReferenceMatch::under(self.inventory.rules());
+        Some(goods.iter().map(|(item, _)| matching.index_key(store, item, reference)).collect())
     }
 
     /// A void changes each event of its chain, and takes back or books again the last, whose lines its look-up may not list.

@@ -9,10 +9,8 @@ use crate::inventory::state::Body;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::Class;
-use crate::inventory::tables::slots::RowSlot;
 use crate::{
     ArchiveId, Command, GroupId, Identified, ItemId, ItemRef, MAX_PAIRS, OrderAction, Source, StoreEventKind,
-    StoreId,
 };
 
 /// Upper bounds on what the lines of one command expand to.
@@ -34,15 +32,12 @@ pub(super) struct Expansion {
     /// The command's groups, and their stores.
     pub groups: u64,
     pub candidates: u64,
-    /// The open deliveries that are examined for pre-orders.
-    pub deliveries: u64,
 }
 
 impl Admission<'_> {
     pub(super) fn expand(&self, command: &Command) -> Expansion {
         let (mut all, mut groups, mut previous) = (Expansion::default(), BTreeMap::new(), None);
         let options = command.options();
-        let is_preorder = options.accept_until.is_some() && self.may_walk_queues();
         let fixed = command.properties().lines.unwrap_or_default();
         let fixed = fixed.iter().map(|line| (slice::from_ref(&line.store), None, &line.item, 1));
         let sourced = command.sourced_lines().iter().map(|line| match &line.source {
@@ -69,16 +64,13 @@ impl Admission<'_> {
                 all.pairs += stores * parts;
                 all.kit_pairs += stores * kit.unwrap_or(0);
             }
-            if is_preorder && all.pairs <= MAX_PAIRS {
-                all.deliveries += self.deliveries_of(members, item);
-            }
         }
         let forced = options.forced.iter().map(|row| self.kit_parts(&row.item).unwrap_or(1)).sum();
         let reported = self.reported_rows(command);
         // Beyond these limits `apply` refuses the command before it does the work.
         let max_lines =
             self.pending().fold(self.inventory.config.max_hold_lines, |most, it| most.max(it.max_hold_lines));
-        let max_pairs = if all.pairs > MAX_PAIRS { self.caps().sourcing_pairs } else { MAX_PAIRS };
+        let max_pairs = if all.pairs > MAX_PAIRS { self.inventory.caps().sourcing_pairs } else { MAX_PAIRS };
         Expansion {
             listed: all.listed.max(forced) + reported,
             rows: all.rows.min(max_lines) + reported,
@@ -124,30 +116,6 @@ impl Admission<'_> {
     pub(super) fn group_stores(&self, group: &GroupId) -> u64 {
         let known = self.inventory.group(group).map_or(0, |stores| stores.len() as u64);
         self.pending().filter_map(|it| it.group_stores.get(group).copied()).fold(known, u64::max)
-    }
-
-    /// The open deliveries of an item, or of a kit's components, to `stores`.
-    fn deliveries_of(&self, stores: &[StoreId], item: &ItemId) -> u64 {
-        let parts = self.inventory.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
-        let of_item = |item: &ItemId| {
-            let rows = stores.iter().filter_map(|store| self.inventory.find_row(store, item));
-            rows.map(|row| self.inventory.transfers.arrival_count(row)).sum::<u64>()
-                + self.pending_deliveries(item)
-        };
-        parts.map(|(part, _)| part).chain([item]).map(of_item).sum()
-    }
-
-    /// The deliveries that a change on a row walks.
-    pub(super) fn deliveries_on(&self, row: RowSlot) -> u64 {
-        if !self.may_walk_queues() {
-            return 0;
-        }
-        let item = self.inventory.items.text(self.inventory.rows.get(row).item);
-        self.inventory.transfers.arrival_count(row) + self.pending_deliveries(item)
-    }
-
-    fn pending_deliveries(&self, item: &ItemId) -> u64 {
-        self.pending().filter_map(|it| it.deliveries.get(item)).sum()
     }
 
     /// Reads a hold, or an order and its hold, whether it is in memory or archived.

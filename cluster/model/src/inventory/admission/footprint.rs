@@ -1,10 +1,10 @@
 //! What requests that are admitted but not applied may change. The leader pipelines entries, so its state does not show them yet.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Add;
 
 use crate::inventory::tables::recent::keys::IndexKey;
-use crate::{ArchiveId, ClusterTime, Command, GroupId, ItemId, RowKey, Setting, Target};
+use crate::{ArchiveId, ClusterTime, Command, GroupId, ItemId, Setting, Target};
 
 /// The size of a hold or an order, or an upper bound on its growth.
 #[derive(Clone, Copy, Default)]
@@ -32,7 +32,7 @@ impl Add for RecordSize {
     }
 }
 
-/// An upper bound on how one entry can raise the work of later requests, or make them hazardous.
+/// An upper bound on how one entry can raise the work of later requests.
 #[derive(Default)]
 pub struct Footprint {
     pub(super) records: BTreeMap<ArchiveId, RecordSize>,
@@ -40,19 +40,15 @@ pub struct Footprint {
     /// The most components of any of those kits, to which a code may then lead.
     pub(super) largest_kit: u64,
     pub(super) group_stores: BTreeMap<GroupId, u64>,
-    pub(super) deliveries: BTreeMap<ItemId, u64>,
     pub(super) max_hold_lines: u64,
     /// The most movements of any store event, which a void may reverse before the ledger has them.
     pub(super) largest_event: u64,
     /// The events and lines that may come to wait for a document, by the index key under which they would.
     pub(super) waiting: BTreeMap<IndexKey, (u64, u64)>,
-    pub(super) removed_rows: BTreeSet<RowKey>,
     /// The rows that may have gained supply. A change of groups, kits or aliases counts as all.
     pub(super) restocked_rows: u64,
     /// The earliest time at which a hold that only took units may free them again.
     pub(super) first_deadline: Option<ClusterTime>,
-    pub(super) model_version: u32,
-    pub(super) has_reversal: bool,
     /// Whether a row may have come to lack units that it has promised.
     pub(super) may_cause_shortage: bool,
 }
@@ -69,19 +65,10 @@ impl Footprint {
             Command::SetGroup { group, stores } => {
                 raise(self.group_stores.entry(group.clone()).or_default(), stores.len());
             }
-            Command::Ship { item, .. } | Command::Transfer { item, at_once: false, .. } => {
-                *self.deliveries.entry(item.clone()).or_default() += 1;
-            }
             Command::Configure { changes } => {
                 let limits = changes.iter().filter(|change| change.setting == Setting::MaxHoldLines);
                 self.max_hold_lines = limits.fold(self.max_hold_lines, |most, change| most.max(change.value));
             }
-            Command::RetireSku { store, item, remove: true } => {
-                self.removed_rows.insert(RowKey { store: store.clone(), item: item.clone() });
-            }
-            Command::RaiseModelVersion { to } => self.model_version = self.model_version.max(*to),
-            Command::Reverse(_) => self.has_reversal = true,
-            Command::StoreEvent(_) => self.has_reversal |= command.voided_event().is_some(),
             _ => {}
         }
         let target = command.properties().target;

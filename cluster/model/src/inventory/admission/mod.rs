@@ -1,13 +1,11 @@
 //! Decides which queued requests the leader may put into its next log entry.
 //!
-//! Every member applies a committed entry, and again on each replay, so a request that is too costly or that would corrupt the state
-//! must be stopped before it is proposed. Admission only reads the state. Its rules can therefore change without a new model version,
-//! and also protect members that run an older release.
+//! Every member applies a committed entry, and again on each replay, so a request that is too costly must be stopped before it is
+//! proposed. Admission only reads the state, so its rules can change without a new model version.
 
 mod consequences;
 mod expansion;
 mod footprint;
-mod hazards;
 mod scarcity;
 mod work;
 
@@ -19,7 +17,7 @@ pub use footprint::Footprint;
 
 use self::work::{COLD_PAIR, RESERVATION};
 use crate::inventory::state::{Body, Inventory};
-use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, Caps, ClusterTime, Command, Refusal, Request};
+use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Refusal, Request};
 
 /// The most work in one log entry, in reservations of one line. It is four times the largest batch of those, which leaves a margin
 /// for errors of the estimate. [`Refusal::TooManyLines`] has this limit if the cause is work rather than the size of a hold.
@@ -132,11 +130,6 @@ impl<'a> Admission<'a> {
             if unit.len() > 1 && total > BUDGET {
                 return Err((position, too_much_work(total)));
             }
-            if let Some(refusal) =
-                self.hazard(&request.command, &unit[..position]).filter(|_| !self.is_retry(request))
-            {
-                return Err((position, refusal));
-            }
             self.footprint.note(&request.command);
         }
         Ok((total - self.saved).saturating_add(self.pairs * COLD_PAIR))
@@ -145,18 +138,6 @@ impl<'a> Admission<'a> {
     /// The footprints of all requests that precede the current one and may not have been applied.
     fn pending(&self) -> impl Iterator<Item = &Footprint> {
         self.in_flight.iter().map(Arc::as_ref).chain([&self.footprint])
-    }
-
-    /// The limits that may be in force when the current request is applied.
-    fn caps(&self) -> Caps {
-        Caps::for_version(
-            self.pending().fold(self.inventory.model_version(), |most, it| most.max(it.model_version)),
-        )
-    }
-
-    /// Whether a member may run an older release, which walks a row's whole queue and all of its deliveries.
-    const fn may_walk_queues(&self) -> bool {
-        !self.inventory.rules().large_chains
     }
 
     fn archived(&self, id: ArchiveId) -> Option<Body> {

@@ -24,12 +24,10 @@ impl Admission<'_> {
             }
             _ => false,
         };
-        // Below model version 10, a member may run a release that has no supply index.
         if lines.candidates < MIN_STORES
             || !may_narrow
-            || inventory.model_version() < crate::VERSION_10
             || command.options().accept_until.is_some()
-            || lines.pairs + 3 * lines.kit_pairs >= self.caps().sourcing_pairs
+            || lines.pairs + 3 * lines.kit_pairs >= self.inventory.caps().sourcing_pairs
             || self.pending().any(|it| it.first_deadline.is_some_and(|at| at <= self.stamped_by))
         {
             return None;

@@ -39,9 +39,6 @@ const KIT_PAIR: u64 = 600;
 pub(super) const COLD_PAIR: u64 = 1300;
 /// The prefix sums over a row's queue and deliveries.
 const WAITING: u64 = 600;
-/// One order in a row's queue, and one of its deliveries.
-const QUEUED: u64 = 15;
-pub(super) const DELIVERY: u64 = 60;
 /// One comparison in a linear search.
 const COMPARISON: u64 = 3;
 /// A catalog entry's code or component.
@@ -88,9 +85,8 @@ impl Admission<'_> {
         let is_order = matches!(id, Some(ArchiveId::Order(_)));
         let (base, claim) = if is_order { (ORDER, CLAIM) } else { (0, 0) };
         let change = base + size.lines * (SCANNED + claim) + size.history * HISTORY;
-        let reply = (size.lines + size.history) * SCANNED + self.waiting_work(command, id);
-        let sourcing =
-            search_work(&lines) + lines.deliveries * DELIVERY + lines.stores.min(lines.rows) * claim * 2;
+        let reply = (size.lines + size.history) * SCANNED + self.waiting_work(id);
+        let sourcing = search_work(&lines) + lines.stores.min(lines.rows) * claim * 2;
         let scope = self.scope_stores(command) * COMPARISON;
         let other = self.other_work(command, size);
         let avoidable = COMMAND
@@ -276,7 +272,8 @@ impl Admission<'_> {
                         + self.unit_check_work(item)
                 }
                 Command::SetGroup { group, stores } => {
-                    (count(stores.len().min(self.caps().group_stores)) + self.group_stores(group)) * PAIR
+                    (count(stores.len().min(self.inventory.caps().group_stores)) + self.group_stores(group))
+                        * PAIR
                 }
                 Command::Action(action) => action.work() * RESERVATION,
                 Command::DeleteGroup { group } => self.group_stores(group) * SCANNED,
@@ -311,7 +308,9 @@ impl Admission<'_> {
                         let short = hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row)).count();
                         Some(count(short) * (stores + size.lines))
                     });
-                    search.unwrap_or(Some(size.lines * count(self.caps().group_stores))).unwrap_or(0)
+                    search
+                        .unwrap_or(Some(size.lines * count(self.inventory.caps().group_stores)))
+                        .unwrap_or(0)
                         * 2
                         * PAIR
                 }
@@ -374,40 +373,20 @@ impl Admission<'_> {
             let is_short =
                 |line: &HoldLine| line.expired() > 0 || self.inventory.rows.get(line.row).available < 0;
             let (short, lines) = (hold.lines.iter().filter(is_short).count() as u64, hold.lines.len() as u64);
-            let pairs =
-                (short * (self.group_stores(&rerouting.group) + lines)).min(self.caps().sourcing_pairs);
+            let pairs = (short * (self.group_stores(&rerouting.group) + lines))
+                .min(self.inventory.caps().sourcing_pairs);
             (short > 0).then_some(2 * pairs * PAIR + change + 5 * lines * BOOKED)
         });
         work.flatten().unwrap_or(0)
     }
 
-    /// The work on rows that lack units. Below model version 8 a member may run release 0.3, which walks their queues and
-    /// deliveries for an order's reply and for a change of a delivery.
-    fn waiting_work(&self, command: &Command, id: Option<ArchiveId>) -> u64 {
-        let inventory = self.inventory;
-        let walks = inventory.model_version() < crate::VERSION_8;
-        let deliveries = |row: RowSlot| {
-            if walks && self.may_be_short(row) { self.deliveries_on(row) * DELIVERY } else { 0 }
-        };
-        match id {
-            Some(id @ ArchiveId::Order(_)) => {
-                let queue = |row: RowSlot| inventory.claims.total(row).min(inventory.orders.open_count());
-                let known = self.read_record(id, |hold, _| {
-                    let short = hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row));
-                    short
-                        .map(|(row, _)| if walks { queue(row) * QUEUED + deliveries(row) } else { WAITING })
-                        .sum()
-                });
-                known.unwrap_or(0)
-            }
-            _ => {
-                let transfers = command.named_records().filter_map(|id| match id {
-                    ArchiveId::Transfer(transfer) => inventory.transfers.find(transfer),
-                    _ => None,
-                });
-                transfers.map(|ix| deliveries(inventory.transfers.get(ix).to)).sum()
-            }
-        }
+    /// The work on an order's rows that lack units.
+    fn waiting_work(&self, id: Option<ArchiveId>) -> u64 {
+        let Some(id @ ArchiveId::Order(_)) = id else { return 0 };
+        let short = self.read_record(id, |hold, _| {
+            hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row)).count()
+        });
+        short.unwrap_or(0) as u64 * WAITING
     }
 
     fn may_be_short(&self, row: RowSlot) -> bool {
@@ -426,7 +405,7 @@ impl Admission<'_> {
     }
 
     /// Whether the state knows the request's key or id, so that `apply` will only repeat its reply or report a conflict.
-    pub(super) fn is_retry(&self, request: &Request) -> bool {
+    fn is_retry(&self, request: &Request) -> bool {
         let (inventory, command) = (self.inventory, request.command.plain());
         let is_known = |id| {
             inventory.is_in_tables(id)

@@ -33,7 +33,7 @@ mod op;
 mod orders;
 mod pairing;
 mod perform;
-mod receipt_guesses;
+mod receipt_notices;
 mod retry;
 mod rows;
 mod stocktakes;

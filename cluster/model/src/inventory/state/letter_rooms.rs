@@ -72,7 +72,7 @@ impl Inventory {
             count: self.clock.dropped_notices.map_or(0, |(count, _)| count),
             last_at: self.clock.dropped_notices.map(|(_, at)| at),
             is_dropping: is_full(LetterRoom::Notices)
-                || (self.config.retention.receipt_notices && drops_receipt_notices),
+                || (self.guesses_at_receipts() && drops_receipt_notices),
         }
     }
 
@@ -80,6 +80,10 @@ impl Inventory {
         let (count, size) = self.letter_room_usage(room, None);
         count < self.config.max_dead_letters
             && size.saturating_add(bytes) <= self.config.dead_letter_cap_bytes
+    }
+
+    pub(in crate::inventory) fn guesses_at_receipts(&self) -> bool {
+        self.config.retention.receipt_notices && !self.rules().receipts_not_guessed
     }
 
     /// Under model version 9, notices about receipts leave half of the letters to the events that could not be booked.

@@ -1,4 +1,4 @@
-//! A row's latest arrivals of goods, and what its latest count has found. `commands::receipt_guesses` looks among them for one
+//! A row's latest arrivals of goods, and what its latest count has found. `legacy::receipt_guesses` looks among them for one
 //! delivery that was booked twice.
 
 use serde::{Deserialize, Serialize};

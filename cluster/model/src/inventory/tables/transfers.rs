@@ -329,11 +329,6 @@ impl Transfers {
         self.arrivals(row).map_or(0, |arrivals| arrivals.qty)
     }
 
-    /// The number of open transfers to a row.
-    pub fn arrival_count(&self, row: RowSlot) -> u64 {
-        self.arrivals(row).map_or(0, |arrivals| arrivals.slots.len() as u64)
-    }
-
     /// The transfers with goods in transit to a row, in an order that can differ between members.
     pub fn arriving_at(&self, row: RowSlot) -> impl Iterator<Item = &Transfer> {
         self.arrivals(row).into_iter().flat_map(|arrivals| &arrivals.slots).map(|&(_, ix)| self.get(ix))

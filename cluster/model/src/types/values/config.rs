@@ -13,16 +13,14 @@ const MIB: u64 = 1 << 20;
 pub enum Setting {
     /// How long an idempotency key is retained, in milliseconds of cluster time.
     KeyWindowMs,
-    /// The most memory for idempotency keys in bytes, at 64 bytes per key. Older keys move to the archive. Before model version 6,
-    /// new keys are refused instead.
+    /// The most memory for idempotency keys in bytes, at 64 bytes per key. Older keys move to the archive.
     KeyTableCapBytes,
     /// How late a new store event may arrive, and the least time for which its id is retained, in milliseconds of cluster time.
     EventWindowMs,
-    /// The most memory for event ids in bytes, at 64 bytes per event. Older ids move to the archive. Before model version 6, new
-    /// events are refused instead.
+    /// The most memory for event ids in bytes, at 64 bytes per event. Older ids move to the archive.
     EventTableCapBytes,
     /// The longest that an ended hold, transfer or order stays in memory, and the least time for which it is retained, in
-    /// milliseconds of cluster time. Before model version 6 it is then forgotten.
+    /// milliseconds of cluster time.
     EndedWindowMs,
     /// The maximum number of overdue holds that are expired at the start of each log entry, before its commands run.
     ExpiriesPerEntry,
@@ -41,15 +39,13 @@ pub enum Setting {
     /// The maximum size of a dead letter's body, in bytes.
     MaxDeadLetterBytes,
     /// The most memory for ended holds, orders and transfers, event ids and idempotency keys together, in bytes. The oldest move to
-    /// the archive. Needs model version 6.
+    /// the archive.
     RecentHistoryBytes,
-    /// The age at which ledger records are trimmed, in milliseconds of cluster time, or 0 to keep them for ever. Needs model
-    /// version 6.
+    /// The age at which ledger records are trimmed, in milliseconds of cluster time, or 0 to keep them for ever.
     LedgerRetentionMs,
-    /// The size on disk above which the oldest ledger records are trimmed, in bytes, or 0 for no limit. Needs model version 6.
+    /// The size on disk above which the oldest ledger records are trimmed, in bytes, or 0 for no limit.
     LedgerRetentionBytes,
     /// The time to pay for a new order that would otherwise never expire, in milliseconds and at most `maxTtlMs`, or 0 for no limit.
-    /// Needs model version 7.
     DefaultOrderTtlMs,
 }
 

@@ -10,9 +10,7 @@ use holdfast_api::{ErrorCode, NewReversal, Problem, RecordDetailsPage, Run};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{
-    Actor, Description, ItemId, Reference, Refusal, RowView, RunId, Seq, StoreId, VERSION_8,
-};
+use holdfast_model::{Actor, Description, ItemId, Reference, RowView, RunId, Seq, StoreId};
 use holdfast_replica::{LedgerError, LedgerKey, LedgerScan, Replica, ScanOrder};
 
 use crate::blocking::blocking;
@@ -53,11 +51,7 @@ async fn run(State(app): State<App>, Path(run): Path<String>, uri: Uri) -> Handl
 }
 
 fn find_run(app: &App, run: RunId) -> Result<Run, Problem> {
-    let (current, found) =
-        app.replica().read(|inventory| (inventory.model_version(), inventory.run_records(run)));
-    if current < VERSION_8 {
-        return Err(Problem::from(&Refusal::ModelVersion { current, supported: VERSION_8 }));
-    }
+    let found = app.replica().read(|inventory| inventory.run_records(run));
     let detail = || format!("there is no run {run}: it has booked nothing, or is no longer retained");
     let (first, last) = found.ok_or_else(|| Problem::new(ErrorCode::UnknownRun, detail()))?;
     Ok(Run::new(run, first, last))

@@ -3,9 +3,7 @@
 use axum::extract::{Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
-use holdfast_api::{
-    Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings_at_version,
-};
+use holdfast_api::{Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
@@ -26,8 +24,7 @@ pub fn routes() -> Routes<App> {
 async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
-    let settings =
-        app.replica().read(|inventory| settings_at_version(inventory.config(), inventory.model_version()));
+    let settings = app.replica().read(|inventory| settings(inventory.config()));
     Ok(json(200, &settings))
 }
 

@@ -18,7 +18,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, Uri};
 use holdfast_api::{Cursor, ErrorCode, Problem};
 use holdfast_http::response::malformed;
-use holdfast_model::{Inventory, VERSION_8};
+use holdfast_model::Inventory;
 
 use self::copier::Copier;
 use self::position::{List, Load, Position, Selection};
@@ -49,13 +49,6 @@ pub async fn open(app: App, principal: Principal, uri: &Uri, headers: HeaderMap)
         app.replica().read_barrier(app.request_timeout()).await.map_err(|error| of_read_error(&error))?;
     }
     app.replica().compare_clocks().await;
-    let version = app.replica().read(Inventory::model_version);
-    if version < VERSION_8 {
-        let detail = format!(
-            "copy needs model version {VERSION_8}, and the cluster is at {version}; finish the upgrade, or use /snapshot"
-        );
-        return Err(Problem::new(ErrorCode::ModelVersion, detail));
-    }
     let catalog_revision = app.replica().read(Inventory::catalog_revision);
     let position = resumed.unwrap_or_else(|| Position {
         cursor: Cursor::new(epoch, after.0),

@@ -103,7 +103,8 @@ async fn doctor_names_a_store_in_trouble_a_second_epoch_and_a_node_that_is_down(
 
 #[tokio::test]
 async fn notices_are_counted_apart_from_failures_and_a_dropped_one_is_a_warning() {
-    let mut cluster = Cluster::start(1).await;
+    // Receipts raise notices only under the rules of the previous release.
+    let mut cluster = Cluster::start_with(1, &["--hold-model-version"]).await;
     let (node, dir) = (cluster.leader_http().await, TempDir::new().unwrap());
     let cli = Cli::new(&current_bin(), &cluster, dir.path());
     put(&node, "/config", json!({"maxDeadLetters": 1})).await.expect(200);
@@ -122,7 +123,7 @@ async fn notices_are_counted_apart_from_failures_and_a_dropped_one_is_a_warning(
     node.post("/dead-letters", failure).await.expect(201);
     let text = cli.text(&["doctor"]).await;
     assert!(text.contains("which makes 1 in all"), "{text}");
-    assert!(text.contains("1 not booked or delivered, and 1 notice (1 about receipts)"), "{text}");
+    assert!(text.contains("1 not booked or delivered, and 1 notice"), "{text}");
     let metrics = node.get("/metrics").await.text;
     for sample in [
         "dead_letters 2",

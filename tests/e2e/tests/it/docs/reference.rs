@@ -268,7 +268,7 @@ async fn configuration_page_is_current() {
         code(RECEIPT_NOTICES),
         defaults[RECEIPT_NOTICES].as_u64().expect("every setting has a value").to_string(),
         "0 to 1".to_owned(),
-        "With 0, receipts that may have been booked twice raise no [notices](order-rules.md#turning-the-notices-about-receipts-off). Needs model version 10.".to_owned(),
+        "It has no effect. The [count list](../guides/planning.md#the-count-list) finds a delivery that was booked twice.".to_owned(),
     ];
     let rows = rows.chain([known_stores, receipt_notices]);
     let replicated = "## Replicated settings\n\n\
@@ -327,8 +327,7 @@ fn the_health_check_reference_is_current() {
     check_page("health-checks.md", "Health checks", &blocks);
 }
 
-/// The changelog's statements on model versions, as plain text: the list under "Under model version N:", and each item that starts with
-/// "Model version N" or "Before you raise model version N" in bold, with its own list.
+/// The items of the changelog's lists under "Under model version N:", as plain text, for the versions that a raise can still reach.
 fn changed_results(changelog: &str) -> Vec<(u32, String)> {
     let mut items: Vec<String> = Vec::new();
     for line in changelog.lines().filter(|line| !line.is_empty()) {
@@ -339,25 +338,20 @@ fn changed_results(changelog: &str) -> Vec<(u32, String)> {
             _ => items.push(line.to_owned()),
         }
     }
-    let version_after = |item: &str, prefix: &str| -> Option<u32> {
-        item.strip_prefix(prefix)?.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()
-    };
-    let (mut of_list, mut of_item, mut results) = (None, None, Vec::new());
+    let (mut of_list, mut results) = (None, Vec::new());
     for item in &items {
         let Some(text) = item.trim().strip_prefix("- ") else {
-            of_list = version_after(item, "Under model version ");
+            let version =
+                item.strip_prefix("Under model version ").and_then(|it| it.strip_suffix(':')?.parse().ok());
+            of_list = version.filter(|&version| version > holdfast_model::LOWEST_SERVED_VERSION);
             continue;
         };
-        if !item.starts_with(' ') {
-            let prefixes = ["**Model version ", "**Before you raise model version "];
-            of_item = prefixes.iter().find_map(|prefix| version_after(text, prefix)).or(of_list);
-        }
-        let mut text = text.trim_end_matches(" It changes these results:").replace("**", "");
+        let mut text = text.replace("**", "");
         while let Some(middle) = text.find("](") {
             text.replace_range(middle..=middle + text[middle..].find(')').expect("the link ends"), "");
             text.remove(text[..middle].rfind('[').expect("the link starts"));
         }
-        results.extend(of_item.map(|version| (version, text)));
+        results.extend(of_list.map(|version| (version, text)));
     }
     results
 }
@@ -373,11 +367,7 @@ fn a_raise_plan_lists_the_changed_results_of_the_changelog() {
     listed.sort_by_key(|(version, _)| *version);
     let mut planned = Vec::new();
     for change in holdfast_api::RaisePlan::new(1, holdfast_model::MODEL_VERSION, [], None).changes {
-        assert!(
-            change.version == 2 || !change.results.is_empty(),
-            "the changelog lacks version {}",
-            change.version
-        );
+        assert!(!change.results.is_empty(), "the changelog lacks version {}", change.version);
         planned.extend(change.results.into_iter().map(|text| (change.version, text)));
     }
     assert_eq!(

@@ -45,6 +45,7 @@ fn options() -> Options {
         snapshot_min_log_bytes: u64::MAX,
         read_lease: Duration::ZERO,
         compare_every: None,
+        raise_model_version_after: Some(Duration::from_secs(60)),
     }
 }
 

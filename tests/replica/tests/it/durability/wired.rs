@@ -241,6 +241,7 @@ async fn start(
         snapshot_min_log_bytes: u64::MAX,
         read_lease,
         compare_every: Some(COMPARE_EVERY),
+        raise_model_version_after: Some(Duration::from_secs(60)),
     };
     let replica = Replica::start_on(options, parts).await.unwrap();
     network.lock().unwrap().members.insert(me.peer, replica.clone());

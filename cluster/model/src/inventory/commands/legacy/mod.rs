@@ -7,6 +7,7 @@ mod documents;
 mod matching;
 mod orders;
 mod paired_returns;
+mod receipt_guesses;
 mod refunds;
 mod settled_parts;
 mod sharing_before_accounts;

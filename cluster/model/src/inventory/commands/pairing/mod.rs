@@ -34,7 +34,7 @@
 //! | book | [`booking`] | reverse and book again each report whose share has changed |
 //! | notify | [`notices`], [`doubts`] | raise a notice where the reports may not describe the same goods |
 //!
-//! Receipts that cannot be paired all stay booked. [`super::receipt_guesses`] raises a notice if they look like one delivery.
+//! Receipts that cannot be paired all stay booked. If they were one delivery, a count corrects the row.
 
 pub mod booking;
 mod condensed;

@@ -1,54 +1,89 @@
-//! `holdfast cluster raise-model-version`, with and without `--dry-run`.
+//! The raise of the model version: by the leader itself, and by `holdfast cluster raise-model-version` with and without `--dry-run`.
 
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::compat::json::assert_contains;
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{Cli, Cluster};
-use holdfast_model::MODEL_VERSION;
+use holdfast_kit::{Cli, Cluster, Http, eventually};
+use holdfast_model::{LOWEST_SERVED_VERSION, MODEL_VERSION};
 use serde_json::json;
+use tempfile::TempDir;
 
 use crate::cli::support::output;
 
+const HOLD: &str = "--hold-model-version";
+
+async fn version(node: &Http) -> serde_json::Value {
+    node.get("/config").await.expect(200);
+    node.get("/cluster").await.expect(200).body["modelVersion"].clone()
+}
+
+async fn restart(cluster: &mut Cluster, index: usize) {
+    cluster.nodes[index].kill().await;
+    cluster.start_node(index);
+    cluster.equal_digests().await;
+}
+
 #[tokio::test]
-async fn neither_a_dry_run_nor_a_rotation_raises_the_version() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-    cli.json(&["cluster", "raise-model-version", "8"]).await;
-    cli.json(&["key", "create", "rotated", "--role", "read"]).await;
+async fn one_node_holds_the_version_until_it_restarts_without_the_flag() {
+    let mut cluster = Cluster::start_with(3, &[HOLD, "--raise-model-version-after", "0s"]).await;
+    let dir = TempDir::new().unwrap();
+    let cli = Cli::new(&current_bin(), &cluster, dir.path());
+    assert_eq!(version(&cluster.leader_http().await).await, LOWEST_SERVED_VERSION);
+    cluster.remove_flag(HOLD);
+    restart(&mut cluster, 0).await;
+    restart(&mut cluster, 1).await;
+
+    let raise = ["cluster", "raise-model-version", &MODEL_VERSION.to_string()];
+    let refused = output(&mut cli.command(&raise), 1).await;
+    assert!(refused.contains("member 3 supports") && refused.contains(HOLD), "{refused}");
+    assert!(!refused.contains("member 1") && !refused.contains("member 2"), "{refused}");
+    let findings = cluster.http(2).get("/cluster/health").await.expect(200).text;
+    assert!(findings.contains("node 3 has --hold-model-version"), "{findings}");
+    assert_eq!(version(&cluster.leader_http().await).await, LOWEST_SERVED_VERSION);
+
+    restart(&mut cluster, 2).await;
+    let node = cluster.http(0);
+    eventually("the leader raises the version", || async {
+        (node.get("/cluster").await.body["modelVersion"] == MODEL_VERSION).then_some(())
+    })
+    .await;
+
+    // The flag cannot lower the version, and does not keep its node from serving.
+    cluster.add_flag(HOLD);
+    restart(&mut cluster, 2).await;
+    assert_eq!(version(&cluster.http(2)).await, MODEL_VERSION);
+}
+
+#[tokio::test]
+async fn an_operator_previews_the_raise_and_need_not_wait_for_it() {
+    let mut cluster = Cluster::start_with(1, &[HOLD, "--raise-model-version-after", "1h"]).await;
+    let dir = TempDir::new().unwrap();
+    let cli = Cli::new(&current_bin(), &cluster, dir.path());
+    assert_eq!(version(&cluster.http(0)).await, LOWEST_SERVED_VERSION);
+    cluster.remove_flag(HOLD);
+    restart(&mut cluster, 0).await;
 
     let dry_run = ["cluster", "raise-model-version", "--dry-run"];
     let expected = json!({
-        "current": 8, "target": MODEL_VERSION, "irreversible": true, "refusal": null,
-        "members": [{"highest": MODEL_VERSION, "supportsTarget": true}], "changes": [{"version": 9}, {"version": 10}],
+        "current": LOWEST_SERVED_VERSION, "target": MODEL_VERSION, "irreversible": true, "refusal": null,
+        "members": [{"highest": MODEL_VERSION, "supportsTarget": true}], "changes": [{"version": MODEL_VERSION}],
     });
     let plan = cli.json(&dry_run).await;
     assert_contains("the plan", &expected, &plan);
-    let warning = plan["changes"][0]["warning"].as_str().unwrap();
-    assert!(warning.contains("two payments") && warning.contains("never refunds"), "{warning}");
     assert_eq!(cluster.http(0).get("/cluster/model-version").await.body["changes"], plan["changes"]);
     let text = cli.text(&dry_run).await;
-    assert!(text.contains("cannot be undone") && text.contains("wrong clock"), "{text}");
-    assert!(text.contains(&format!("\n\nWARNING for version 9: {warning}\n\n")), "{text}");
-    for change in plan["changes"].as_array().unwrap() {
-        for result in change["results"].as_array().unwrap() {
-            assert!(text.contains(&format!("  - {}\n", result.as_str().unwrap())), "{result}: {text}");
-        }
+    assert!(text.contains("cannot be undone"), "{text}");
+    for result in plan["changes"][0]["results"].as_array().unwrap() {
+        assert!(text.contains(&format!("  - {}\n", result.as_str().unwrap())), "{result}: {text}");
     }
-    assert!(text.contains("--self-contained") && text.contains("ORDER_REFUND_WITHDRAWN"), "{text}");
     for target in ["7", "99"] {
         let real = output(&mut cli.command(&["cluster", "raise-model-version", target]), 1).await;
         let previewed = output(cli.command(&dry_run).arg(target), 1).await;
         assert!(previewed.ends_with(&real), "{previewed}\n{real}");
     }
-    let refused = output(&mut cli.command(&["key", "rotate", "rotated"]), 1).await;
-    assert!(refused.contains("raise-model-version"), "{refused}");
-    assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], 8);
+    assert_eq!(version(&cluster.http(0)).await, LOWEST_SERVED_VERSION);
 
-    cli.json(&["cluster", "raise-model-version", "9"]).await;
-    cli.json(&["key", "rotate", "rotated"]).await;
-    let text = cli.text(&dry_run).await;
-    assert!(text.contains("version 10: Checkout") && !text.contains("WARNING"), "{text}");
     cli.json(&["cluster", "raise-model-version"]).await;
+    assert_eq!(version(&cluster.http(0)).await, MODEL_VERSION);
     assert!(cli.text(&dry_run).await.contains("already at the target"));
 }
 
