@@ -415,7 +415,7 @@ tests:
   - name: HoldfastTableFull
     interval: 1m
     input_series:
-      - series: 'holdfast_refusals_total{job="holdfast-node",instance="n1",code="key_table_full"}'
+      - series: 'holdfast_refusals_total{job="holdfast-node",instance="n1",code="dead_letters_full"}'
         values: '0x4 5x16'
     alert_rule_test:
       - alertname: HoldfastTableFull
@@ -423,9 +423,9 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: page
-              code: key_table_full
+              code: dead_letters_full
             exp_annotations:
-              summary: "A replicated table is full: key_table_full."
+              summary: "A replicated table is full: dead_letters_full."
               runbook: docs/operating/alerts.md#holdfasttablefull
   - name: HoldfastDiskFilling by its trend
     interval: 1m
@@ -553,40 +553,6 @@ tests:
             exp_annotations:
               summary: "Node n1 is close to its limit of client connections."
               runbook: docs/operating/alerts.md#holdfastconnectionshigh
-  - name: HoldfastDedupTableFilling by its level
-    interval: 1m
-    input_series:
-      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="events"}'
-        values: '710x30'
-      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="events"}'
-        values: '1000x30'
-    alert_rule_test:
-      - alertname: HoldfastDedupTableFilling
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels:
-              severity: page
-              table: events
-            exp_annotations:
-              summary: "The table of events is over 70% full or will be full within 6 hours: raise the model version."
-              runbook: docs/operating/alerts.md#holdfastdeduptablefilling
-  - name: HoldfastDedupTableFilling by its trend
-    interval: 1m
-    input_series:
-      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="keys"}'
-        values: '100+5x30'
-      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="keys"}'
-        values: '1000x30'
-    alert_rule_test:
-      - alertname: HoldfastDedupTableFilling
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels:
-              severity: page
-              table: keys
-            exp_annotations:
-              summary: "The table of keys is over 70% full or will be full within 6 hours: raise the model version."
-              runbook: docs/operating/alerts.md#holdfastdeduptablefilling
   - name: HoldfastTableFilling for subscriptions
     interval: 1m
     input_series:
@@ -950,7 +916,7 @@ tests:
   - name: HoldfastDeadLetters
     interval: 1m
     input_series:
-      - series: 'holdfast_dead_letters{job="holdfast-node",instance="n1"}'
+      - series: 'holdfast_dead_letter_failures{job="holdfast-node",instance="n1"}'
         values: '3x20'
     alert_rule_test:
       - alertname: HoldfastDeadLetters
@@ -977,14 +943,6 @@ tests:
         eval_time: 65m
       - alertname: HoldfastNotices
         eval_time: 65m
-      - alertname: HoldfastReceiptNotices
-        eval_time: 65m
-        exp_alerts:
-          - exp_labels:
-              severity: info
-            exp_annotations:
-              summary: "5 rows have a receipt notice, which asks for a count."
-              runbook: docs/operating/alerts.md#holdfastreceiptnotices
   - name: Failures and other notices open a ticket each
     interval: 1m
     input_series:

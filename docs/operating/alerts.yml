@@ -109,17 +109,6 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is close to its limit of client connections."
           runbook: docs/operating/alerts.md#holdfastconnectionshigh
-      # Nodes export these two tables only before model version 6. From then on, old records move to the archive.
-      - alert: HoldfastDedupTableFilling
-        expr: >-
-          max by (table) (holdfast_table_used{table=~"keys|events"} / holdfast_table_limit > 0.7
-          or predict_linear(holdfast_table_used{table=~"keys|events"}[1h], 6 * 3600) / holdfast_table_limit > 1)
-        for: 10m
-        labels:
-          severity: page
-        annotations:
-          summary: "The table of {{ $labels.table }} is over 70% full or will be full within 6 hours: raise the model version."
-          runbook: docs/operating/alerts.md#holdfastdeduptablefilling
       # One store can use at most half of the dead-letter queue, so that threshold is lower.
       - alert: HoldfastTableFilling
         expr: >-
@@ -210,7 +199,7 @@ groups:
           summary: "{{ $labels.instance }} is overloaded and is shedding requests."
           runbook: docs/operating/alerts.md#holdfastoverloaded
       - alert: HoldfastTableFull
-        expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full|api_keys_full|groups_full|monitoring_full"}[10m])) > 0
+        expr: max by (code) (increase(holdfast_refusals_total{code=~"dead_letters_full|subscriptions_full|api_keys_full|groups_full|monitoring_full"}[10m])) > 0
         labels:
           severity: page
         annotations:
@@ -312,15 +301,15 @@ groups:
         annotations:
           summary: "Sink {{ $labels.sink }} lags by {{ $value }} records."
           runbook: docs/operating/alerts.md#holdfastsinkbehind
-      # Nodes of release 0.5 export only the total, which includes notices.
       - alert: HoldfastDeadLetters
-        expr: (max(holdfast_dead_letter_failures) or max(holdfast_dead_letters)) > 0
+        expr: max(holdfast_dead_letter_failures) > 0
         for: 10m
         labels:
           severity: ticket
         annotations:
           summary: "{{ $value }} dead letters need to be replayed or deleted by an operator."
           runbook: docs/operating/alerts.md#holdfastdeadletters
+      # Receipt notices are left over from release 0.6, and the stores' counts close them.
       - alert: HoldfastNotices
         expr: max(holdfast_notices - holdfast_receipt_notices) > 0
         for: 10m
@@ -329,15 +318,6 @@ groups:
         annotations:
           summary: "{{ $value }} notices about money, orders or tills need a decision."
           runbook: docs/operating/alerts.md#holdfastnotices
-      # The store's next counts close most of these.
-      - alert: HoldfastReceiptNotices
-        expr: max(holdfast_receipt_notices) > 0
-        for: 1h
-        labels:
-          severity: info
-        annotations:
-          summary: "{{ $value }} rows have a receipt notice, which asks for a count."
-          runbook: docs/operating/alerts.md#holdfastreceiptnotices
       # Every node exports the store series, but only the leader's are certain to be current. Without a leader, these three are quiet.
       - alert: HoldfastStoreSilent
         expr: >-
