@@ -23,7 +23,7 @@ use crate::config::{Cluster, Settings};
 use crate::jobs::Jobs;
 use crate::sign_in::oidc::{Provider, Sessions};
 use crate::sign_in::{link, oidc};
-use crate::{assets, jobs, relay, spreadsheet};
+use crate::{assets, jobs, relay};
 
 /// The largest body of a sign-in request. It fits any token that a node accepts in a header.
 const MAX_SMALL_BODY_BYTES: usize = 64 << 10;
@@ -90,7 +90,6 @@ pub fn router(app: App) -> Router {
         .route("/office/sign-in/revoke", post(oidc::revoke))
         .route(oidc::FORM_PATH, get(oidc::sign_out_form))
         .route("/office/jobs/{kind}", post(jobs::start))
-        .route("/office/spreadsheet", post(spreadsheet::create))
         .layer(map_response(as_private_data))
         .route("/assets/{name}", get(assets::file))
         .route("/", get(assets::page))
@@ -116,7 +115,7 @@ async fn page_settings(State(app): State<App>) -> Response {
             "nodeUrl": node_url.as_ref().map(reqwest::Url::as_str),
             "maxUploadMib": limits.max_upload_mib,
             "jobTimeoutSeconds": limits.job_timeout_seconds,
-            "maxDownloadRows": spreadsheet::MAX_ROWS,
+            "maxDownloadRows": holdfast_job::workbook::MAX_ROWS,
         }),
     )
 }

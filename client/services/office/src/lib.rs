@@ -10,7 +10,6 @@ mod jobs;
 mod relay;
 mod run;
 mod sign_in;
-mod spreadsheet;
 
 pub use config::{Cluster, Settings};
 pub use run::run;

@@ -38,7 +38,6 @@ async fn the_back_office_has_no_rights_of_its_own() {
     let page = nobody.get("/items/MUG").await.expect(200);
     assert!(page.header("content-security-policy").starts_with("default-src 'none'"), "{:?}", page.headers);
     nobody.get("/api/catalog").await.expect_problem(401, "unauthenticated");
-    nobody.post("/office/spreadsheet", json!({"columns": ["a"], "rows": []})).await.expect(401);
     assert_eq!(job(&office, "wrong", "import?file=a.csv", STOCK).await.0, 401);
     nobody
         .with_key(Some(&reader))
@@ -224,28 +223,9 @@ async fn a_catalog_entry_can_be_put_back_as_it_was_read() {
 }
 
 #[tokio::test]
-async fn a_posted_table_becomes_a_workbook_and_a_malformed_one_is_refused_in_little_memory() {
-    const BODY_BYTES: usize = 4 << 20;
+async fn a_download_with_an_unreadable_description_is_refused() {
     let mut cluster = Cluster::start(1).await;
     cluster.leader_http().await;
     let office = Office::start(&cluster, &[]).await;
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
-    let post = async |rows: String| {
-        let request =
-            client.post(office.url("/office/spreadsheet")).header("content-type", "application/json");
-        request.body(format!(r#"{{"rows": [{rows}], "columns": ["a"]}}"#)).send().await.unwrap()
-    };
-    let valid = post(r#"["=1+1"], [-1.5], [null], [{"local": "2026-11-24T09:30:00"}]"#.to_owned()).await;
-    assert!(valid.bytes().await.unwrap().starts_with(b"PK"));
-
-    let before = holdfast_kit::peak_resident_bytes(office.pid()).unwrap();
-    let many = "[0],".repeat(BODY_BYTES / 4);
-    for (rows, status) in
-        [(format!("[[{many}0]]"), 400), (format!("[{many}0]"), 400), (format!("{many}[0]"), 413)]
-    {
-        assert_eq!(post(rows).await.status(), status);
-    }
-    let growth = holdfast_kit::peak_resident_bytes(office.pid()).unwrap() - before;
-    assert!(growth < 16 * BODY_BYTES as u64, "the server grew by {growth} bytes");
     assert_eq!(job(&office, "any", "download?file=a", "{}").await.1["error"]["error"], "usage");
 }

@@ -63,7 +63,7 @@ impl Jobs {
     }
 
     /// Takes a slot for a viewer whom the cluster knows, so that nobody else can use up the slots or the disk.
-    pub async fn admit(&self, viewer: &Client) -> Result<OwnedSemaphorePermit, Problem> {
+    async fn admit(&self, viewer: &Client) -> Result<OwnedSemaphorePermit, Problem> {
         let identity = viewer.identity().await.map_err(of_cluster)?;
         if identity.roles.is_empty()
             && !identity.limited_roles.contains(&holdfast_sdk::model::RoleName::Floor)

@@ -3,12 +3,16 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
+use base64::alphabet::URL_SAFE;
+use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
 use holdfast_http::MAX_HEAD_BYTES;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use serde_json::{Map, Value};
 
-use super::id_token::BASE64;
 use super::transport::CAUSE;
+
+/// Tolerates providers that do not zero the unused bits of the last character.
+const BASE64: GeneralPurpose = GeneralPurpose::new(&URL_SAFE, NO_PAD.with_decode_allow_trailing_bits(true));
 
 /// It leaves room for the request line and the other headers of a request to a node.
 const MAX_TOKEN_BYTES: usize = MAX_HEAD_BYTES - 1024;

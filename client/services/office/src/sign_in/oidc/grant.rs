@@ -1,5 +1,8 @@
 //! Exchanges an authorization code or a refresh token at the token endpoint (RFC 6749, sections 4.1.3, 5 and 6), and revokes a
 //! refresh token (RFC 7009).
+//!
+//! openidconnect does not send these requests. It refuses a lifetime that is text and a revocation endpoint on plain loopback, and it
+//! does not tell the status of a refusal, on which it depends whether the session ends.
 
 use holdfast_sdk::api::{ErrorCode, Problem};
 use reqwest::{RequestBuilder, StatusCode};
@@ -7,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use url::form_urlencoded::byte_serialize;
 
-use super::transport::{JSON, Response, send, unavailable};
+use super::transport::{Response, send, unavailable};
 
 /// The errors with which a provider reports its own trouble, whatever their status.
 const TEMPORARY_ERRORS: [&str; 3] = ["server_error", "temporarily_unavailable", "slow_down"];
@@ -82,21 +85,13 @@ pub fn check_success(response: &Response) -> Result<(), Problem> {
         return Ok(());
     }
     if response.body.is_empty() {
-        return Err(unavailable("Other error: server returned empty error response"));
+        return Err(unavailable(&format!("it responded with {} and no body", response.status)));
     }
     Err(response.json::<Refusal>()?.into_problem())
 }
 
 pub fn tokens(response: &Response) -> Result<Tokens, Problem> {
     check_success(response)?;
-    if let Some(found) = response.unexpected_type(|found| found.starts_with(JSON)) {
-        return Err(unavailable(&format!(
-            "Other error: unexpected response Content-Type: {found:?}, should be `{JSON}`"
-        )));
-    }
-    if response.body.is_empty() {
-        return Err(unavailable("Other error: server returned empty response body"));
-    }
     response.json()
 }
 

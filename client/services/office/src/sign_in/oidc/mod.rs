@@ -16,7 +16,7 @@ mod transport;
 use std::sync::Arc;
 
 use axum::extract::{Request, State};
-use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_sdk::api::{ErrorCode, Problem};
 use reqwest::Url;
 use serde::Deserialize;
@@ -71,35 +71,23 @@ pub async fn finish(State(app): State<App>, request: Request) -> HandlerResult {
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Renewal {
-    /// The session's secret. Pages of release 0.4 have none.
-    session: Option<String>,
+struct Grant {
+    /// The session's secret.
+    session: String,
     refresh_token: Option<String>,
 }
 
 pub async fn refresh(State(app): State<App>, request: Request) -> HandlerResult {
     let provider = provider(&app)?;
-    let Renewal { session, refresh_token } = app.read_small(request).await?;
-    let tokens = match (session, refresh_token.as_deref()) {
-        (Some(secret), token) => {
-            app.sessions.open(provider, &secret, token).await?.renew_for_browser().await?
-        }
-        (None, Some(token)) => provider.refresh(token).await?,
-        (None, None) => return Err(malformed("a renewal needs a refreshToken or a session").into()),
-    };
+    let Grant { session, refresh_token } = app.read_small(request).await?;
+    let tokens =
+        app.sessions.open(provider, &session, refresh_token.as_deref()).await?.renew_for_browser().await?;
     Ok(json(200, &session_of(&tokens)))
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Revocation {
-    session: String,
-    refresh_token: Option<String>,
 }
 
 pub async fn revoke(State(app): State<App>, request: Request) -> HandlerResult {
     let provider = provider(&app)?;
-    let Revocation { session, refresh_token } = app.read_small(request).await?;
+    let Grant { session, refresh_token } = app.read_small(request).await?;
     let is_revoked = app.sessions.open(provider, &session, refresh_token.as_deref()).await?.end().await?;
     Ok(json(200, &json!({"revoked": is_revoked})))
 }

@@ -1,23 +1,24 @@
 //! The steps of the authorization code flow at the configured provider, and the cache of its metadata.
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use holdfast_jwt::proxy::ProviderProxy;
 use holdfast_process::SecretFile;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use holdfast_sdk::model::Description;
+use openidconnect::core::{CoreAuthenticationFlow, CoreClient};
+use openidconnect::{
+    ClientId, ClientSecret, CsrfToken, EndpointMaybeSet, EndpointNotSet, EndpointSet, IssuerUrl, Nonce,
+    PkceCodeChallenge, RedirectUrl, Scope,
+};
 use reqwest::Url;
-use ring::rand::{SecureRandom, SystemRandom};
-use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use super::discovery::{Endpoint, Metadata, discover};
+use super::discovery::{Metadata, discover};
 use super::grant::{self, Tokens};
-use super::id_token::{Claims, Expected, IdToken};
+use super::id_token::IdToken;
 use super::sign_out::SignOut;
 use super::transport::{Response, unavailable};
 use crate::config::OidcSettings;
@@ -27,10 +28,16 @@ const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
 const DISCOVERY_LIFETIME: Duration = Duration::from_secs(300);
 /// An ID token that does not verify may be signed with a new key, so it causes a download unless the last one is this recent.
 const MIN_DISCOVERY_AGE: Duration = Duration::from_secs(5);
-/// The entropy of a state or a nonce, which must not be guessable (RFC 6749, section 10.10).
-const NONCE_BYTES: usize = 16;
-/// The entropy of a PKCE verifier (RFC 7636, section 4.1).
-const VERIFIER_BYTES: usize = 32;
+
+/// A client that was configured by discovery.
+type Client = CoreClient<
+    EndpointSet,
+    EndpointNotSet,
+    EndpointNotSet,
+    EndpointNotSet,
+    EndpointMaybeSet,
+    EndpointMaybeSet,
+>;
 
 /// The provider's sign-in page, and the secrets of one attempt to sign in.
 pub(super) struct Attempt {
@@ -49,11 +56,10 @@ pub(super) struct SignIn {
 
 /// The company's identity provider. It is contacted at the first sign-in, so the server starts while it is down.
 pub struct Provider {
-    /// As configured, because issuers are compared as text and parsing a URL can add a slash.
-    issuer: String,
+    issuer: IssuerUrl,
     client_id: String,
-    /// The scopes to request, separated by spaces.
-    scope: String,
+    /// The scopes to request besides `openid`.
+    scopes: Vec<String>,
     pub secret: Option<SecretFile>,
     public_url: Url,
     max_sign_out_url_bytes: usize,
@@ -68,9 +74,8 @@ impl Provider {
         else {
             return Ok(None);
         };
-        if !Url::parse(issuer).is_ok_and(|url| is_confidential(&url)) {
-            return Err("--oidc-issuer must be an https URL, or an http URL on loopback".to_owned());
-        }
+        let issuer = IssuerUrl::new(issuer.clone()).ok().filter(|issuer| is_confidential(issuer.url()));
+        let issuer = issuer.ok_or("--oidc-issuer must be an https URL, or an http URL on loopback")?;
         let secret = settings.oidc_client_secret_file.as_deref().map(|path| match SecretFile::open(path) {
             Ok(file) if !file.text().trim().is_empty() => Ok(file),
             Ok(_) => Err(format!("--oidc-client-secret-file: {} is empty", path.display())),
@@ -83,11 +88,10 @@ impl Provider {
             .use_preconfigured_tls(tls.map_err(|error| format!("--oidc-ca: {error}"))?)
             .timeout(PROVIDER_TIMEOUT)
             .build();
-        let scopes = settings.oidc_scopes.iter().map(String::as_str).filter(|&scope| scope != "openid");
         Ok(Some(Self {
-            issuer: issuer.clone(),
+            issuer,
             client_id: client_id.clone(),
-            scope: Vec::from_iter(std::iter::once("openid").chain(scopes)).join(" "),
+            scopes: settings.oidc_scopes.iter().filter(|scope| *scope != "openid").cloned().collect(),
             secret: secret.transpose()?,
             public_url: public_url.clone(),
             max_sign_out_url_bytes: settings.oidc_max_sign_out_url_bytes,
@@ -97,21 +101,26 @@ impl Provider {
     }
 
     pub(super) async fn start(&self, audience: Option<&str>) -> Result<Attempt, Problem> {
-        let mut url = self.metadata(DISCOVERY_LIFETIME).await?.authorization_endpoint.url();
-        let state = random_text(NONCE_BYTES);
-        let nonce = random_text(NONCE_BYTES);
-        let verifier = random_text(VERIFIER_BYTES);
-        url.query_pairs_mut()
-            .append_pair("response_type", "code")
-            .append_pair("client_id", &self.client_id)
-            .append_pair("state", &state)
-            .append_pair("code_challenge", &URL_SAFE_NO_PAD.encode(Sha256::digest(&verifier)))
-            .append_pair("code_challenge_method", "S256")
-            .append_pair("redirect_uri", self.redirect_url().as_str())
-            .append_pair("scope", &self.scope)
-            .extend_pairs(audience.map(|audience| ("audience", audience)))
-            .append_pair("nonce", &nonce);
-        Ok(Attempt { url, state, nonce, verifier })
+        let client = self.client(&*self.metadata(DISCOVERY_LIFETIME).await?);
+        let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
+        let mut request = client
+            .authorize_url(
+                CoreAuthenticationFlow::AuthorizationCode,
+                CsrfToken::new_random,
+                Nonce::new_random,
+            )
+            .add_scopes(self.scopes.iter().cloned().map(Scope::new))
+            .set_pkce_challenge(challenge);
+        if let Some(audience) = audience {
+            request = request.add_extra_param("audience", audience);
+        }
+        let (url, state, nonce) = request.url();
+        Ok(Attempt {
+            url,
+            state: state.into_secret(),
+            nonce: nonce.secret().clone(),
+            verifier: verifier.into_secret(),
+        })
     }
 
     pub(super) async fn finish(&self, code: &str, nonce: &str, verifier: &str) -> Result<SignIn, Problem> {
@@ -127,25 +136,27 @@ impl Provider {
 
         let invalid =
             |why: String| Problem::new(ErrorCode::Unauthenticated, format!("the ID token is invalid: {why}"));
-        let id_token = tokens.id_token.clone().ok_or_else(|| invalid("the provider sent none".to_owned()))?;
-        let id_token = &IdToken::try_from(id_token).map_err(invalid)?;
-        let name = match self.verified_name(&metadata, id_token, nonce) {
-            Ok(name) => name,
+        let text = tokens.id_token.as_deref().ok_or_else(|| invalid("the provider sent none".to_owned()))?;
+        let verify =
+            |metadata: &Metadata| IdToken::verify(text, &self.client(metadata).id_token_verifier(), nonce);
+        let id_token = match verify(&metadata) {
+            Ok(id_token) => id_token,
             Err(_) => {
                 metadata = self.metadata(MIN_DISCOVERY_AGE).await?;
-                self.verified_name(&metadata, id_token, nonce).map_err(invalid)?
+                verify(&metadata).map_err(invalid)?
             }
         };
         let sign_out_url =
-            self.sign_out(&metadata).map(|request| request.url(id_token, self.max_sign_out_url_bytes));
-        Ok(SignIn { tokens, name, sign_out_url })
+            self.sign_out(&metadata).map(|request| request.url(&id_token, self.max_sign_out_url_bytes));
+        Ok(SignIn { tokens, name: id_token.staff_name, sign_out_url })
     }
 
     pub(super) async fn refresh(&self, refresh_token: &str) -> Result<Tokens, Problem> {
         let metadata = self.metadata(DISCOVERY_LIFETIME).await?;
         // Entra ID chooses the token's API by the scope.
-        let form =
-            [("grant_type", "refresh_token"), ("refresh_token", refresh_token), ("scope", &self.scope)];
+        let scope =
+            Vec::from_iter(["openid"].into_iter().chain(self.scopes.iter().map(String::as_str))).join(" ");
+        let form = [("grant_type", "refresh_token"), ("refresh_token", refresh_token), ("scope", &scope)];
         let mut response = self.exchange(&metadata, &form).await?;
         if grant::is_invalid_scope(&response) {
             // The sign-in was granted less than it requested. Without a scope, it gets the same again (RFC 6749, section 6).
@@ -157,9 +168,9 @@ impl Provider {
     /// Returns false if the provider has no revocation endpoint.
     pub(super) async fn revoke(&self, refresh_token: &str) -> Result<bool, Problem> {
         let metadata = self.metadata(DISCOVERY_LIFETIME).await?;
-        let Some(endpoint) = &metadata.revocation_endpoint else { return Ok(false) };
+        let Some(endpoint) = &metadata.additional_metadata().revocation_endpoint else { return Ok(false) };
         let form = [("token", refresh_token), ("token_type_hint", "refresh_token")];
-        grant::check_success(&self.post(endpoint, &form).await?)?;
+        grant::check_success(&self.post(endpoint.url(), &form).await?)?;
         Ok(true)
     }
 
@@ -181,34 +192,21 @@ impl Provider {
     }
 
     async fn exchange(&self, metadata: &Metadata, grant: &[(&str, &str)]) -> Result<Response, Problem> {
-        let Some(endpoint) = &metadata.token_endpoint else {
+        let Some(endpoint) = metadata.token_endpoint() else {
             return Err(unavailable("No token endpoint URL specified"));
         };
-        self.post(endpoint, grant).await
+        self.post(endpoint.url(), grant).await
     }
 
-    async fn post(&self, endpoint: &Endpoint, form: &[(&str, &str)]) -> Result<Response, Problem> {
+    async fn post(&self, endpoint: &Url, form: &[(&str, &str)]) -> Result<Response, Problem> {
         let secret = self.current_secret();
-        grant::post(self.http.post(endpoint.url()), &self.client_id, secret.as_deref(), form).await
+        grant::post(self.http.post(endpoint.clone()), &self.client_id, secret.as_deref(), form).await
     }
 
-    fn verified_name(
-        &self,
-        metadata: &Metadata,
-        id_token: &IdToken,
-        nonce: &str,
-    ) -> Result<Option<Description>, String> {
-        let secret = self.current_secret();
-        let expected = Expected {
-            issuer: &self.issuer,
-            client_id: &self.client_id,
-            secret: secret.as_deref(),
-            algorithms: &metadata.algorithms,
-            keys: &metadata.keys,
-            nonce,
-            now: SystemTime::now(),
-        };
-        id_token.verify(&expected).map(Claims::staff_name)
+    fn client(&self, metadata: &Metadata) -> Client {
+        let secret = self.current_secret().map(ClientSecret::new);
+        CoreClient::from_provider_metadata(metadata.clone(), ClientId::new(self.client_id.clone()), secret)
+            .set_redirect_uri(RedirectUrl::from_url(self.redirect_url()))
     }
 
     fn current_secret(&self) -> Option<String> {
@@ -220,7 +218,7 @@ impl Provider {
     }
 
     fn sign_out(&self, metadata: &Metadata) -> Option<SignOut<'_>> {
-        let endpoint = metadata.end_session_endpoint.as_ref()?.url();
+        let endpoint = metadata.additional_metadata().end_session_endpoint.as_ref()?.url().clone();
         Some(SignOut { endpoint, client_id: &self.client_id, public_url: &self.public_url })
     }
 }
@@ -228,10 +226,4 @@ impl Provider {
 fn is_confidential(url: &Url) -> bool {
     url.scheme() == "https"
         || (url.scheme() == "http" && matches!(url.host_str(), Some("localhost" | "127.0.0.1" | "[::1]")))
-}
-
-pub(super) fn random_text(entropy_bytes: usize) -> String {
-    let mut bytes = vec![0; entropy_bytes];
-    SystemRandom::new().fill(&mut bytes).expect("the operating system provides random bytes");
-    URL_SAFE_NO_PAD.encode(bytes)
 }

@@ -11,16 +11,16 @@ use std::time::Duration;
 
 use holdfast_http::response::malformed;
 use holdfast_sdk::api::{ErrorCode, Problem};
+use openidconnect::CsrfToken;
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
 
 use super::Provider;
 use super::grant::Tokens;
-use super::provider::random_text;
 
 /// The entropy of a session's secret, with which its tokens can be renewed.
-const SECRET_BYTES: usize = 32;
+const SECRET_BYTES: u8 = 32;
 /// A working day. After this long without use, a session is forgotten.
 const IDLE_LIFETIME: Duration = Duration::from_secs(12 * 3600);
 /// Two people in each of 5,000 stores, in about 25 MiB. Beyond it, the least recently used session is forgotten.
@@ -91,7 +91,7 @@ pub struct Sessions(parking_lot::Mutex<HashMap<Hash, Entry>>);
 impl Sessions {
     /// Records a sign-in, and returns the session's secret.
     pub(super) async fn begin(&self, refresh_token: &str) -> String {
-        let secret = random_text(SECRET_BYTES);
+        let secret = CsrfToken::new_random_len(SECRET_BYTES.into()).into_secret();
         let state = self.state_of(hash(&secret));
         let mut state = state.lock().await;
         state.learn(Some(refresh_token));
@@ -106,7 +106,7 @@ impl Sessions {
         secret: &str,
         refresh_token: Option<&str>,
     ) -> Result<Session, Problem> {
-        if secret.len() < SECRET_BYTES {
+        if secret.len() < usize::from(SECRET_BYTES) {
             return Err(malformed("session must be the secret from the sign-in's response"));
         }
         let state = self.state_of(hash(secret));

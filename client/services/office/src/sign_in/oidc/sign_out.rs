@@ -29,12 +29,12 @@ pub struct SignOut<'a> {
 impl SignOut<'_> {
     /// The URL that the browser opens to end the session of a verified ID token.
     pub fn url(&self, id_token: &IdToken, max_bytes: usize) -> Url {
-        let is_entra = id_token.text_claim("tid").is_some()
+        let is_entra = id_token.entra.tid.is_string()
             && ["/oauth2/v2.0/logout", "/oauth2/logout"]
                 .iter()
                 .any(|end| self.endpoint.path().ends_with(end));
         // With this optional claim, Entra ID does not ask which account to sign out.
-        let account = id_token.text_claim("login_hint").filter(|_| is_entra);
+        let account = id_token.entra.login_hint.as_str().filter(|_| is_entra);
         let with = |name, value| {
             let mut url = self.endpoint.clone();
             url.query_pairs_mut()
@@ -43,7 +43,7 @@ impl SignOut<'_> {
                 .extend_pairs(account.map(|account| ("logout_hint", account)));
             url
         };
-        let url = with("id_token_hint", id_token.as_str());
+        let url = with("id_token_hint", id_token.text.as_str());
         if url.as_str().len() <= max_bytes {
             return url;
         }
@@ -51,7 +51,7 @@ impl SignOut<'_> {
             return with("client_id", self.client_id);
         }
         let mut url = self.public_url.join(FORM_PATH).expect("the URL is an origin");
-        url.set_fragment(Some(id_token.as_str()));
+        url.set_fragment(Some(id_token.text.as_str()));
         url
     }
 

@@ -4,7 +4,7 @@ use std::error::Error;
 
 use axum::body::Bytes;
 use holdfast_sdk::api::{ErrorCode, Problem};
-use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderValue};
+use reqwest::header::ACCEPT;
 use reqwest::{RequestBuilder, StatusCode};
 use serde::de::DeserializeOwned;
 
@@ -15,19 +15,10 @@ pub const CAUSE: &str = "signInCause";
 
 pub struct Response {
     pub status: StatusCode,
-    content_type: Option<HeaderValue>,
     pub body: Bytes,
 }
 
 impl Response {
-    /// The response's `Content-Type`, if it has one and `is_expected` rejects its lowercase media type.
-    pub fn unexpected_type(&self, is_expected: impl Fn(&str) -> bool) -> Option<&HeaderValue> {
-        self.content_type.as_ref().filter(|value| {
-            let media_type = value.to_str().unwrap_or_default().split(';').next().unwrap_or_default();
-            !is_expected(&media_type.to_ascii_lowercase())
-        })
-    }
-
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
         serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_slice(&self.body))
             .map_err(|error| unavailable(&format!("Failed to parse server response: {error}")))
@@ -37,11 +28,7 @@ impl Response {
 pub async fn send(request: RequestBuilder) -> Result<Response, Problem> {
     let failed = |error: reqwest::Error| unavailable(&format!("Request failed: {}", with_causes(&error)));
     let response = request.header(ACCEPT, JSON).send().await.map_err(failed)?;
-    Ok(Response {
-        status: response.status(),
-        content_type: response.headers().get(CONTENT_TYPE).cloned(),
-        body: response.bytes().await.map_err(failed)?,
-    })
+    Ok(Response { status: response.status(), body: response.bytes().await.map_err(failed)? })
 }
 
 /// Logs an outage or a defect of the provider. Unlike a refusal, the returned error does not end the session.
@@ -51,7 +38,7 @@ pub fn unavailable(reason: &str) -> Problem {
     Problem::new(ErrorCode::Overloaded, detail).with(CAUSE, "PROVIDER_UNAVAILABLE")
 }
 
-fn with_causes(error: &dyn Error) -> String {
+pub fn with_causes(error: &dyn Error) -> String {
     Vec::from_iter(std::iter::successors(Some(error), |&error| error.source()).map(ToString::to_string))
         .join(": ")
 }

@@ -1,29 +1,38 @@
 //! Tests which ID tokens are accepted, and the reasons given for refusing the others.
 
-use std::time::{Duration, UNIX_EPOCH};
-
+use openidconnect::core::CoreClient;
+use openidconnect::{ClientId, ClientSecret};
 use ring::hmac;
 
 use super::*;
-use crate::sign_in::oidc::id_token::{Expected, IdToken};
+use crate::sign_in::oidc::discovery::Metadata;
+use crate::sign_in::oidc::id_token::IdToken;
 
 /// The person's name, or the reason for the refusal.
 type Outcome = Result<Option<String>, String>;
 
-fn verify(token: String, keys: &[Value], secret: Option<&str>) -> Outcome {
-    let algorithms = &["EdDSA", "HS256", "RS256", "ES512", "none"].map(Value::from);
-    let now = UNIX_EPOCH + Duration::from_secs(60);
-    let expected =
-        Expected { issuer: ISSUER, client_id: CLIENT, secret, algorithms, keys, nonce: NONCE, now };
-    Ok(IdToken::try_from(token)?.verify(&expected)?.staff_name().map(|name| name.as_str().to_owned()))
+fn verify(token: &str, keys: &[Value], secret: Option<&str>) -> Outcome {
+    let metadata = json!({
+        "issuer": ISSUER, "authorization_endpoint": ISSUER, "jwks_uri": ISSUER, "response_types_supported": ["code"],
+        "subject_types_supported": ["public"],
+        "id_token_signing_alg_values_supported": ["EdDSA", "HS256", "RS256", "none"],
+    });
+    let metadata: Metadata = serde_json::from_value(metadata).unwrap();
+    let client = CoreClient::from_provider_metadata(
+        metadata.set_jwks(serde_json::from_value(json!({"keys": keys})).unwrap()),
+        ClientId::new(CLIENT.to_owned()),
+        secret.map(|secret| ClientSecret::new(secret.to_owned())),
+    );
+    let token = IdToken::verify(token, &client.id_token_verifier(), NONCE)?;
+    Ok(token.staff_name.map(|name| name.as_str().to_owned()))
 }
 
 fn verify_claims(claims: &Value) -> Outcome {
-    verify(token(1, &json!({}), claims), &[jwk(1)], None)
+    verify(&token(1, &json!({}), claims), &[jwk(1)], None)
 }
 
 fn verify_header(header: &Value, keys: &[Value]) -> Outcome {
-    verify(token(1, header, &json!({})), keys, None)
+    verify(&token(1, header, &json!({})), keys, None)
 }
 
 #[track_caller]
@@ -34,7 +43,9 @@ fn assert_refused(outcome: Outcome, reason: &str) {
 
 #[test]
 fn valid_tokens_are_accepted() {
-    for claims in [json!({}), json!({"aud": [CLIENT]}), json!({"exp": 60.5}), json!({"roles": ["sell"]})] {
+    for claims in
+        [json!({}), json!({"aud": [CLIENT]}), json!({"exp": 4e9 + 0.5}), json!({"roles": ["sell"], "tid": 7})]
+    {
         assert_eq!(verify_claims(&claims), Ok(None), "{claims}");
     }
     for kind in ["JWT", "jose", "Application/JWT"] {
@@ -47,8 +58,7 @@ fn the_name_falls_back_to_the_user_name_and_then_the_email() {
     for (claims, name) in [
         (json!({"name": " Ann ", "preferred_username": "ann"}), "Ann"),
         (json!({"name": " ", "preferred_username": "ann", "email": "a@shop.example"}), "ann"),
-        (json!({"name": ["Ann"], "preferred_username": 7, "email": "a@shop.example"}), "a@shop.example"),
-        (json!({"name": "Ann", "email": [], "updated_at": "today", "email_verified": "true"}), "Ann"),
+        (json!({"name": "Ann", "updated_at": "2027-01-05T09:00:00.000Z", "email_verified": "true"}), "Ann"),
         (json!({"name#de": "Anna", "email": "a@shop.example"}), "a@shop.example"),
     ] {
         assert_eq!(verify_claims(&claims).unwrap().as_deref(), Some(name));
@@ -64,8 +74,8 @@ fn wrong_or_missing_claims_are_refused() {
         (json!({"aud": null}), "must contain"),
         (json!({"aud": [CLIENT, "other"], "azp": CLIENT}), "`other` is not a trusted audience"),
         (json!({"exp": 60}), "expired at 1970-01-01 00:01:00 UTC"),
-        (json!({"exp": 1e30}), "out of range"),
-        (json!({"exp": "never"}), "invalid type"),
+        (json!({"exp": "never"}), "Failed to parse payload"),
+        (json!({"email": []}), "invalid type"),
         (json!({"nonce": "other"}), "nonce mismatch"),
         (json!({"nonce": null}), "missing nonce"),
     ] {
@@ -86,7 +96,6 @@ fn unsupported_headers_are_refused() {
         (json!({"alg": null}), "missing field `alg`"),
         (json!({"alg": "none"}), "No signature"),
         (json!({"alg": "ES256"}), "`ES256` is not one of: EdDSA, "),
-        (json!({"alg": "ES512"}), "Unsupported signature algorithm"),
         (json!({"alg": "RS256"}), "No matching key"),
     ] {
         assert_refused(verify_header(&header, &[jwk(1)]), reason);
@@ -97,7 +106,7 @@ fn unsupported_headers_are_refused() {
 fn malformed_and_unsigned_tokens_are_refused() {
     let message = message(&json!({}), &json!({}));
     for (end, reason) in [("", "2 parts"), ("...", "5 parts"), (".!", "base64url"), (".", "bad signature")] {
-        assert_refused(verify(format!("{message}{end}"), &[jwk(1)], None), reason);
+        assert_refused(verify(&format!("{message}{end}"), &[jwk(1)], None), reason);
     }
 }
 
@@ -125,7 +134,7 @@ fn only_the_client_secret_verifies_an_hmac() {
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes()), message.as_bytes());
     let token = format!("{message}.{}", encode(tag));
     let published = [json!({"kty": "oct", "k": encode(secret)})];
-    assert_eq!(verify(token.clone(), &[], Some(secret)), Ok(None));
-    assert_refused(verify(token.clone(), &published, Some("other")), "bad signature");
-    assert_refused(verify(token, &published, None), "disallowed for public clients");
+    assert_eq!(verify(&token, &[], Some(secret)), Ok(None));
+    assert_refused(verify(&token, &published, Some("other")), "bad signature");
+    assert_refused(verify(&token, &published, None), "disallowed for public clients");
 }
