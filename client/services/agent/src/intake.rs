@@ -54,10 +54,10 @@ pub fn accept_from_source(app: &App, source: &str, inputs: Vec<Input>) -> Result
 }
 
 /// The event of an entry, unless its body is not JSON. `reporter` is no part of a fingerprint, so either form is a retry of the other.
-pub fn event_to_send(entry: &Entry, has_version_9: bool) -> Option<Box<RawValue>> {
+pub fn event_to_send(entry: &Entry) -> Option<Box<RawValue>> {
     let event = RawValue::from_string(entry.body.clone()).ok()?;
     let can_pair = || Report::of(&entry.body).is_some_and(|report| report.can_pair());
-    if !has_version_9 || entry.source().is_none() || !can_pair() {
+    if entry.source().is_none() || !can_pair() {
         return Some(event);
     }
     let mut members = Members::of(&event);
@@ -207,12 +207,12 @@ impl Members {
         self.0.insert(name.to_owned(), to_raw_value(value).expect("text and numbers are JSON"));
     }
 
-    /// A count with the agent's own feed position. The outbox stores that as `asOfSeq`, which every release can read, and a cluster
-    /// that `has_last_seen` gets it as `lastSeenSeq`. Both forms have one fingerprint, so either is a retry of the other.
-    pub fn with_position(mut self, seq: Option<u64>, has_last_seen: bool) -> Box<RawValue> {
+    /// A count with the agent's own feed position. The outbox stores that as `asOfSeq`, and the cluster gets it as `lastSeenSeq`.
+    /// Both forms have one fingerprint, so either is a retry of the other.
+    pub fn with_position(mut self, seq: Option<u64>) -> Box<RawValue> {
         self.remove("asOfSeq");
         if let Some(seq) = seq {
-            self.set(if has_last_seen { "lastSeenSeq" } else { "asOfSeq" }, &seq);
+            self.set("lastSeenSeq", &seq);
         }
         self.to_event()
     }

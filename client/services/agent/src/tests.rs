@@ -5,6 +5,7 @@ mod shop;
 
 use holdfast_api::{Cursor, StoreChanges, StoreRow};
 use holdfast_sdk::CopyStart;
+use holdfast_sdk::model::MODEL_VERSION;
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
@@ -24,16 +25,10 @@ impl Store {
         let dir = tempfile::tempdir().unwrap();
         let (outbox, mut view) = storage::open(dir.path(), &"S1".parse().unwrap()).unwrap();
         view.rewind(serde_json::from_value("abc".into()).unwrap(), 0);
-        view.note(|state| state.has_version_8 = true);
-        let mut store = Self { shop: Shop::new(8), outbox, view, _dir: dir };
+        let mut store = Self { shop: Shop::new(MODEL_VERSION), outbox, view, _dir: dir };
         store.sync();
         store.shop.hour = 9;
         store
-    }
-
-    fn raise_to_version_9(&mut self) {
-        self.shop.apply(holdfast_sdk::model::Command::RaiseModelVersion { to: 9 });
-        self.view.note(|state| state.has_version_9 = true);
     }
 
     fn accept(&mut self, event: &Value) {
@@ -43,20 +38,27 @@ impl Store {
         self.view.catch_up(&mut self.outbox).unwrap();
     }
 
-    fn send(&mut self, after: u64, has_last_seen: bool) {
+    fn send(&mut self, after: u64) {
         for entry in self.outbox.read(after, 100).unwrap() {
-            let mut body = event_to_send(&entry, self.view.state().has_version_9).unwrap();
+            let mut body = event_to_send(&entry).unwrap();
             if let Some(basis) = entry.count_basis() {
-                body = Members::of(&body).with_position(Some(basis.seq), has_last_seen);
+                body = Members::of(&body).with_position(Some(basis.seq));
             }
             self.shop.send(&serde_json::from_str(body.get()).unwrap());
+        }
+    }
+
+    /// Sends the events as the outbox stores them, which is how agents of earlier releases have delivered them.
+    fn send_as_stored(&mut self) {
+        for entry in self.outbox.read(0, 100).unwrap() {
+            self.shop.send(&serde_json::from_str(&entry.body).unwrap());
         }
     }
 
     /// Delivers the outbox and reads the feed. Returns the units on hand, on which both sides must then agree.
     fn sync(&mut self) -> i64 {
         let state = self.view.state().clone();
-        self.send(state.delivery.sent_through, true);
+        self.send(state.delivery.sent_through);
         let (seen, seq) = (state.cursor.map_or(0, |cursor| cursor.seq), self.shop.inventory.last_seq().0);
         let movements = self.shop.ledger.iter().filter_map(|record| record.movement());
         let new =
@@ -96,8 +98,8 @@ fn an_offline_count_includes_goods_that_left_unseen_but_not_unseen_payments() {
         store.accept(&counted);
         assert_eq!(store.sync(), expected);
         let records = store.shop.ledger.len();
-        store.send(0, false);
-        assert_eq!(store.shop.ledger.len(), records, "the released form is a retry");
+        store.send_as_stored();
+        assert_eq!(store.shop.ledger.len(), records, "the stored form is a retry");
     }
 }
 
@@ -142,7 +144,7 @@ fn a_late_event_resolves_with_the_catalog_of_its_time() {
         let mut kit = json!({"itemId": "set", "codes": [{"code": "CASE", "qty": qty}], "components": [{"itemId": "mug", "qty": qty}]});
         store.view.begin_copy(Copy::Catalog).unwrap();
         store.view.load_catalog(&[serde_json::from_str(&kit.to_string()).unwrap()]).unwrap();
-        store.view.finish_catalog(None, utc(hour).0).unwrap();
+        store.view.finish_catalog(utc(hour).0).unwrap();
         kit["op"] = "putCatalogItem".into();
         store.shop.send(&kit);
     }
@@ -174,7 +176,8 @@ fn line(seq: u64, mut members: Value) -> StoreChanges {
 
 #[test]
 fn a_load_resumes_after_a_restart_and_older_movements_leave_its_rows_alone() {
-    let (dir, epoch, mut shop) = (tempfile::tempdir().unwrap(), "abc".parse().unwrap(), Shop::new(8));
+    let (dir, epoch, mut shop) =
+        (tempfile::tempdir().unwrap(), "abc".parse().unwrap(), Shop::new(MODEL_VERSION));
     let open = || storage::open(dir.path(), &"S1".parse().unwrap()).unwrap().1;
     for id in ["first", "second"] {
         shop.send(&event(id, "SALE", 0, json!({"itemId": "mug", "qty": 1})));
@@ -296,11 +299,8 @@ fn a_sale_that_is_sent_again_with_its_reporter_is_booked_once() {
     let mut store = Store::new();
     store.accept(&event("s", "SALE", 1, json!({"itemId": "mug", "qty": 2, "reference": "R-1"})));
     let entry = store.outbox.read(0, 1).unwrap().remove(0);
-    assert_eq!(event_to_send(&entry, false).unwrap().get(), entry.body);
-    assert!(event_to_send(&entry, true).unwrap().get().contains(r#""reporter":"TILL""#));
-    assert_eq!(store.sync(), 18);
-    store.raise_to_version_9();
-    store.send(0, true);
+    assert!(event_to_send(&entry).unwrap().get().contains(r#""reporter":"TILL""#));
+    store.send_as_stored();
     assert_eq!(store.sync(), 18);
 }
 
@@ -309,7 +309,6 @@ fn paired_and_rebooked_events_are_estimates_until_they_settle_once() {
     let transfer = ORDER.replace('O', "T");
     for (till_hour, is_till_first) in [(10, false), (10, true), (12, false), (12, true)] {
         let mut store = Store::new();
-        store.raise_to_version_9();
         store.shop.order(ORDER, "DEFERRED", 3);
         store.shop.send(&json!({
             "op": "transfer", "transferId": transfer, "itemId": "mug", "toStoreId": "S1", "qty": 24,
@@ -342,7 +341,6 @@ fn pending_waste_counts_labels_or_units_as_it_states() {
     for (qty_counts, expected) in [(None, None), (Some("UNITS"), Some(-200)), (Some("LABELS"), Some(-70_000))]
     {
         let mut store = store_with_catalog(&items, &json!([]));
-        store.raise_to_version_9();
         let goods = json!({"code": "(01)04006381333931(3103)000350", "qty": 200, "qtyCounts": qty_counts});
         store.accept(&event("w", "WASTE", 1, goods));
         assert_eq!(store.view.row("brie").unwrap().map(|local| local.row.on_hand()), expected);

@@ -3,9 +3,6 @@
 
 use sha2::{Digest, Sha256};
 
-/// The maximum length of a basic ID, in bytes.
-const MAX_BASIC_BYTES: usize = 64;
-
 /// Starts a hashed token. Percent-encoding never produces it.
 const HASH_PREFIX: &str = "%%";
 
@@ -13,14 +10,8 @@ fn is_basic_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"-_.:~@+=,".contains(&byte)
 }
 
-/// Whether a cluster accepts this valid ID at every model version. Other IDs need version 4.
-#[must_use]
-pub fn is_basic_id(id: &str) -> bool {
-    id.len() <= MAX_BASIC_BYTES && id.bytes().all(is_basic_byte)
-}
-
-/// Percent-encodes every byte that a basic ID cannot contain. If the result is longer than `max_bytes`, returns `%%` and the
-/// SHA-256 of the ID in hexadecimal instead, so `max_bytes` must be at least 66. A basic ID is its own token.
+/// Percent-encodes every byte but letters, digits and `-_.:~@+=,`. If the result is longer than `max_bytes`, returns `%%` and the
+/// SHA-256 of the ID in hexadecimal instead, so `max_bytes` must be at least 66.
 #[must_use]
 pub fn id_token(id: &str, max_bytes: usize) -> String {
     let mut token = String::with_capacity(id.len());
@@ -47,11 +38,7 @@ mod tests {
     #[test]
     fn a_basic_id_is_its_own_token() {
         for id in ["S1", "a-_.:~@+=,z", &"x".repeat(64)] {
-            assert!(is_basic_id(id), "{id}");
             assert_eq!(id_token(id, 66), id);
-        }
-        for id in ["a b", "Köln", &"x".repeat(65)] {
-            assert!(!is_basic_id(id), "{id}");
         }
     }
 

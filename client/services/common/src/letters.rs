@@ -1,28 +1,22 @@
 //! Builds dead letters and stores them in the cluster.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use holdfast_api::routes::ClusterRoute;
-use holdfast_api::{BatchCommand, DeadLetterDetails, MAX_BATCH_COMMANDS, Problem, Status};
+use holdfast_api::{BatchCommand, DeadLetterDetails, MAX_BATCH_COMMANDS, Problem};
 use holdfast_sdk::model::{
     CauseCode, Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, LetterCause,
-    LetterKind, Reason, Refusal, StoreId, VERSION_9, letter_id, notice_id,
+    LetterKind, Reason, Refusal, StoreId, letter_id, notice_id,
 };
-use holdfast_sdk::{Client, Error, Relay};
+use holdfast_sdk::{Client, Error};
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
-
-use crate::successful_body;
 
 /// The maximum length of the failure reason stored with a dead letter, in bytes.
 const MAX_REASON_BYTES: usize = 256;
 /// The approximate size limit for one batch of dead letters sent to the cluster, in bytes.
 const MAX_BATCH_BYTES: usize = 2 << 20;
-/// How long storing letters waits for the cluster's model version. It is short, because a letter is valid without its cause.
-const VERSION_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The cause of a letter whose store the cluster does not know. The refusal's code is `unknown_item`, for released clients.
+/// The cause of a letter whose store the cluster does not know. The refusal's code is `unknown_item`.
 const UNKNOWN_STORE: &str = "unknown_store";
 
 /// Why an event was not applied, or a message was not delivered.
@@ -57,7 +51,7 @@ pub struct Letter {
     pub direction: Direction,
     /// Why the message could not be delivered or the event could not be applied.
     pub reason: Reason,
-    /// The same for programs. The cluster stores it from model version 9 on.
+    /// The same for programs.
     pub cause: LetterCause,
     /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
     pub body: Vec<u8>,
@@ -117,7 +111,7 @@ impl Letter {
         Self::failed(store, body, &conflict.into()).into_notice(id)
     }
 
-    /// Creates a notice. For clusters before model version 9, `code` must also be the member `notice` of `body`, and start `why`.
+    /// Creates a notice. The same body always gives the same ID.
     pub fn notice(store: &StoreId, body: Vec<u8>, code: CauseCode, why: &str) -> Self {
         let id = letter_id(&[store.as_str().as_bytes(), b"notice", &body]);
         Self::refused(store, body, code, why).into_notice(id)
@@ -148,7 +142,7 @@ impl Letter {
         Ok(Self { id: letter.dead_letter_id.parse().map_err(invalid_id)?, direction, ..copy })
     }
 
-    fn request(&self, with_cause: bool) -> BatchCommand {
+    fn request(&self) -> BatchCommand {
         let action = LetterAction::Keep {
             store: self.store.clone(),
             direction: self.direction,
@@ -157,7 +151,7 @@ impl Letter {
         };
         let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
         let command = Command::DeadLetter { letter: self.id, action }
-            .with_tagged(|tagged| tagged.letter_cause = with_cause.then(|| Box::new(self.cause.clone())));
+            .with_tagged(|tagged| tagged.letter_cause = Some(Box::new(self.cause.clone())));
         BatchCommand { command, idempotency_key }
     }
 }
@@ -185,13 +179,6 @@ enum Member {
     Other,
 }
 
-/// The cluster's model version, unless no node tells it in time.
-async fn model_version(client: &Client) -> Option<u32> {
-    let response = client.relay(&Relay::get(ClusterRoute::Status.access().path, VERSION_TIMEOUT)).await;
-    let status: Status = serde_json::from_slice(&response.and_then(successful_body).ok()?).ok()?;
-    Some(status.model_version)
-}
-
 /// Returns how many of `letters` fit in one batch, which is at least one.
 fn batch_len(letters: &[Letter]) -> usize {
     let mut size = 0;
@@ -217,13 +204,12 @@ pub fn reason(text: &str) -> Reason {
 /// Fails if a request was not accepted or its outcome is unknown.
 pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
     let mut kept = Vec::with_capacity(letters.len());
-    let with_causes = !letters.is_empty() && model_version(client).await >= Some(VERSION_9);
     let mut rest = letters;
     while !rest.is_empty() {
         let (some, after) = rest.split_at(batch_len(rest));
         // In a batch, a refusal for lack of space comes back as a reply. On the single route the SDK would retry it until the
         // call timed out.
-        for reply in client.batch(some.iter().map(|letter| letter.request(with_causes)).collect()).await? {
+        for reply in client.batch(some.iter().map(Letter::request).collect()).await? {
             kept.push(match reply.result {
                 Ok(_) | Err(Refusal::DeadLetterExists { .. } | Refusal::KeyReused) => Ok(()),
                 Err(refusal) => Err(Problem::from(&refusal)),
@@ -236,7 +222,7 @@ pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), 
 
 #[cfg(test)]
 mod tests {
-    use holdfast_sdk::model::{CatalogRefusal, LetterSummary};
+    use holdfast_sdk::model::CatalogRefusal;
 
     use super::*;
 
@@ -274,26 +260,13 @@ mod tests {
     }
 
     #[test]
-    fn a_notice_is_recognized_once_stored() {
-        let body = br#"{"notice":"row_changed","eventId":"e"}"#.to_vec();
-        let Letter { id, direction, reason, body, .. } = Letter::notice(
-            &"S1".parse().unwrap(),
-            body,
-            CauseCode::from_static("row_changed"),
-            "row_changed: check the receipt",
-        );
-        assert_eq!(LetterSummary::of(id, "S1", direction, reason.as_str(), &body).kind, LetterKind::Notice);
-    }
-
-    #[test]
-    fn a_cause_names_the_refused_line_and_is_sent_only_from_version_9() {
+    fn a_cause_names_the_refused_line_and_is_sent_with_the_letter() {
         let body = br#"{"eventId":"e","lines":[{"code":"40"},{"code":"4011"}]}"#.to_vec();
         let refusal = Refusal::from(CatalogRefusal::UnknownCode("4011".parse().unwrap()));
         let letter = Letter::failed(&"S1".parse().unwrap(), body, &Failure::from(&refusal));
         assert_eq!(letter.cause.code.as_str(), "unknown_code");
         assert_eq!(letter.cause.event, "e".parse().ok());
         assert_eq!(letter.cause.barcode, "4011".parse().ok());
-        assert_eq!(letter.request(true).command.needed_model_version(), VERSION_9);
-        assert!(matches!(letter.request(false).command, Command::DeadLetter { .. }));
+        assert_eq!(letter.request().command.options().tagged.letter_cause.as_deref(), Some(&letter.cause));
     }
 }

@@ -15,6 +15,6 @@ pub mod webhook;
 
 pub use callers::{Callers, require_access};
 pub use errors::{of_cluster, successful_body};
-pub use id_token::{id_token, is_basic_id};
+pub use id_token::id_token;
 pub use secrets::{watch_api_key, watch_secret};
 pub use tls::certificates;

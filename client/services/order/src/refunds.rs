@@ -38,10 +38,6 @@ const REFUND_EVENTS: [OrderEventKind; 2] = [OrderEventKind::RefundDue, OrderEven
 /// The delay before resubscribing after the feed ends or is rejected.
 const RESUBSCRIBE_DELAY: Duration = Duration::from_secs(1);
 
-/// The lifetime of a subscription to a node that does not know partial refunds. The cluster may be upgraded in the meantime, so
-/// this also bounds how late the first partial refund is noticed.
-const OLD_NODE_SUBSCRIPTION: Duration = Duration::from_secs(30);
-
 /// The attempt count and next retry time of a refund whose last attempt failed.
 #[derive(Debug)]
 struct RetryState {
@@ -286,12 +282,12 @@ struct RefundWatcher {
 
 impl RefundWatcher {
     fn new(client: Client) -> Self {
-        let feed = Self::from_now(&client, &REFUND_EVENTS);
+        let feed = Self::from_now(&client);
         Self { client, feed, has_begun: false }
     }
 
-    fn from_now(client: &Client, kinds: &[OrderEventKind]) -> Feed {
-        let kinds = kinds.iter().map(|&kind| order_event_name(kind).to_owned()).collect();
+    fn from_now(client: &Client) -> Feed {
+        let kinds = REFUND_EVENTS.iter().map(|&kind| order_event_name(kind).to_owned()).collect();
         let filter = FeedFilter { kinds, ..FeedFilter::default() };
         client.subscribe(None, &filter).boxed()
     }
@@ -321,24 +317,18 @@ impl RefundWatcher {
                 tracing::warn!(%error, "the feed is unavailable; reconnecting");
                 false
             }
-            // An older node rejects an event kind that it does not know.
-            Some(Err(FeedError::Client(Error::Refused(problem)))) if problem.code == ErrorCode::Malformed => {
-                let feed = Self::from_now(&self.client, &[OrderEventKind::RefundDue]);
-                self.resubscribe(feed.take_until(sleep(OLD_NODE_SUBSCRIPTION)).boxed());
-                false
-            }
             // The feed cannot be resumed.
             Some(Err(_)) | None => {
-                self.resubscribe(Self::from_now(&self.client, &REFUND_EVENTS));
+                self.resubscribe();
                 false
             }
         }
     }
 
-    /// Switches to `feed` after a pause. Its start triggers a scan, which finds any missed refunds.
-    fn resubscribe(&mut self, feed: Feed) {
+    /// Subscribes again after a pause. The start triggers a scan, which finds any missed refunds.
+    fn resubscribe(&mut self) {
         let pause = stream::once(sleep(RESUBSCRIBE_DELAY)).filter_map(|()| future::ready(None));
-        self.feed = pause.chain(feed).boxed();
+        self.feed = pause.chain(Self::from_now(&self.client)).boxed();
         self.has_begun = false;
     }
 }

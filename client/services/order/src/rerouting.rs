@@ -18,12 +18,12 @@ use uuid::Uuid;
 
 use crate::app::App;
 
-/// The pause after the cluster has refused the list, which only an operator or an upgrade changes.
+/// The pause after the cluster has refused the list, which only an operator changes.
 const REFUSAL_BACKOFF: Duration = Duration::from_secs(60);
 
 const REROUTABLE: &str = "REROUTABLE";
 
-/// The page size of a row's list, which is the largest that every release accepts.
+/// The page size of a row's list.
 const PAGE_SIZE: usize = 1000;
 
 type Row = (StoreId, ItemId);
@@ -52,11 +52,8 @@ pub async fn run(app: App) {
     loop {
         sleep(app.config.reroute_every).await;
         let Err(error) = reroute_all(&app).await else { continue };
-        // A node of an older release does not know the list, and has no such orders.
-        if error.problem().is_none_or(|problem| problem.code != ErrorCode::Malformed) {
-            one(&app.counters.reroute_failures);
-            tracing::warn!(%error, "cannot list the orders to reroute; retrying");
-        }
+        one(&app.counters.reroute_failures);
+        tracing::warn!(%error, "cannot list the orders to reroute; retrying");
         if !error.may_pass() {
             sleep(REFUSAL_BACKOFF).await;
         }
@@ -101,7 +98,7 @@ async fn reroute_all(app: &App) -> Result<(), Error> {
     Ok(())
 }
 
-/// The stores that are closed. They decide only which order moves first, so a failure, as on an older node, stops nothing.
+/// The stores that are closed. They decide only which order moves first, so a failure stops nothing.
 async fn closed_stores(app: &App) -> BTreeSet<StoreId> {
     let stores = app.client.off_sale().await.map(|off_sale| off_sale.stores).unwrap_or_default();
     stores.into_iter().filter(|it| it.trading_state == TradingState::Closed).map(|it| it.store_id).collect()

@@ -48,7 +48,7 @@ pub struct RowBody {
     pub committed: u64,
     /// The part of `reserved` that is blocked.
     pub blocked: u64,
-    /// Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5.
+    /// Units in transit to the row, from other stores and from suppliers.
     pub incoming: u64,
     /// The sellable quantity at or below which the row is low on stock. Absent if the row has no such level.
     #[serde(skip_serializing_if = "Option::is_none")]

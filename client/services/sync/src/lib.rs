@@ -5,6 +5,7 @@
 //! the position of each subscription to order events, and copies of the catalog's kits and of what is off sale.
 
 mod app;
+mod backoff;
 mod body;
 mod caches;
 mod clock;

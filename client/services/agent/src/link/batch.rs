@@ -8,7 +8,7 @@ use holdfast_service::letters::{self, Letter};
 use holdfast_service::of_cluster;
 use serde_json::value::RawValue;
 
-use super::{model_version, paired, restored_counts, reused_ids};
+use super::{paired, restored_counts, reused_ids};
 use crate::app::App;
 use crate::intake::{Members, event_to_send};
 use crate::storage::{Entry, Report};
@@ -49,12 +49,9 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
         is_backlog: is_backlog(entries.len().saturating_add(later)),
     };
     let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
-    let has_last_seen = entries.iter().any(|entry| entry.count_basis().is_some())
-        && model_version::has_version_8(app, epoch).await?;
-    let has_version_9 = model_version::knows_version_9(app, epoch).await;
-    let mut redirected = reused_ids::redirect_voids(app, to, entries, has_version_9).await?;
+    let mut redirected = reused_ids::redirect_voids(app, to, entries).await?;
     for entry in entries {
-        match (entry.letter(store), event_to_send(entry, has_version_9)) {
+        match (entry.letter(store), event_to_send(entry)) {
             (Some(letter), _) => faults.push((entry, letter)),
             (None, Some(body)) => {
                 // A void in the same batch uses up the count's id, so the count must not go ahead of it.
@@ -62,10 +59,10 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
                     |other: &Entry| Report::of(&other.body).is_some_and(|other| other.voids(&entry.event_id));
                 bodies.push(match entry.count_basis() {
                     Some(basis) if basis.epoch != *epoch && !entries.iter().any(voids) => {
-                        restored_counts::rebase(to, body, &basis, has_last_seen).await?
+                        restored_counts::rebase(to, body, &basis).await?
                     }
-                    Some(basis) if has_last_seen => Members::of(&body).with_position(Some(basis.seq), true),
-                    _ => redirected.remove(&entry.number).unwrap_or(body),
+                    Some(basis) => Members::of(&body).with_position(Some(basis.seq)),
+                    None => redirected.remove(&entry.number).unwrap_or(body),
                 });
                 valid.push(entry);
             }

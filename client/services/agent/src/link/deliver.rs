@@ -11,7 +11,7 @@ use super::batch;
 use super::batch_size::BatchSize;
 use super::heartbeat::{self, Completeness};
 use super::waiting::Retries;
-use super::{gaps, model_version, pause_after_failure, text};
+use super::{gaps, pause_after_failure, text};
 use crate::app::App;
 use crate::storage::Entry;
 
@@ -63,7 +63,6 @@ impl Courier<'_> {
         let started = Instant::now();
         let mut epoch = heartbeat::contact(app).await?;
         self.batch_size.note_reconnect(started.elapsed());
-        model_version::refresh(app, &epoch).await;
         // A short backlog goes before the first heartbeat, which would otherwise make the store silent for a moment.
         let (mut heartbeat_at, mut owes_all_clear) = (Instant::now() + interval, true);
         loop {
@@ -82,7 +81,7 @@ impl Courier<'_> {
                 self.since_heartbeat = 0;
                 (heartbeat_at, owes_all_clear) = (Instant::now() + interval, completeness.backlog > 0);
                 self.retry_deferred(&epoch).await?;
-                self.tidy(&epoch).await;
+                self.tidy().await;
             }
             if is_due || self.waiting.is_draining() {
                 self.waiting.retry(app, &epoch).await?;
@@ -181,12 +180,11 @@ impl Courier<'_> {
     }
 
     /// Prunes what has been delivered for long enough. It follows a contact, so a restore of the cluster has been noticed first.
-    async fn tidy(&mut self, epoch: &Epoch) {
+    async fn tidy(&mut self) {
         if Instant::now() < self.tidy_at {
             return;
         }
         self.tidy_at = Instant::now() + TIDY_INTERVAL;
-        model_version::refresh(self.app, epoch).await;
         gaps::clear_if_settled(self.app).await;
         let (app, now_ms) = (self.app, self.app.clock.now_ms());
         let keep_from_ms = now_ms - i64::from(app.config.keep_days) * DAY_MS;

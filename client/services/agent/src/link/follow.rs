@@ -1,5 +1,5 @@
 //! Keeps the view current from one stream, which loads the store's rows, its incoming goods and the catalog, and then carries their
-//! changes. Below model version 8, `polling` does that with the released requests.
+//! changes.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use futures_util::StreamExt;
 use holdfast_api::{ClusterPosition, CopyPart, Cursor, Epoch, ErrorCode, Movement, time};
 use holdfast_sdk::FeedError;
 
-use super::{model_version, pause_after_failure, polling, text};
+use super::{pause_after_failure, text};
 use crate::app::App;
 
 const PARTS: [CopyPart; 4] = [CopyPart::Rows, CopyPart::Catalog, CopyPart::Transfers, CopyPart::Movements];
@@ -23,40 +23,27 @@ pub async fn run(app: App) {
     loop {
         let known = position.wait_for(Option::is_some).await.ok().and_then(|it| it.clone());
         let Some(ClusterPosition { epoch, .. }) = known else { return };
-        let Ok(has_stream) = model_version::has_version_8(&app, &epoch).await else {
-            pause_after_failure().await;
-            continue;
-        };
         let mut follower = Follower { app: &app, epoch: &epoch, must_reload: false };
         tokio::select! {
-            () = follower.run(has_stream) => {}
-            () = polling::copy_catalog_and_incoming(&app), if !has_stream => {}
-            () = restored_or_upgraded(&app, &epoch, has_stream) => {}
+            () = follower.run() => {}
+            _ = position.wait_for(|now| now.as_ref().is_none_or(|now| now.epoch != epoch)) => {}
         }
     }
 }
 
-async fn restored_or_upgraded(app: &App, epoch: &Epoch, has_stream: bool) {
-    let mut position = app.position.subscribe();
-    while position.borrow_and_update().as_ref().is_some_and(|it| it.epoch == *epoch)
-        && (has_stream || !model_version::knows_version_8(app, epoch).await)
-        && position.changed().await.is_ok()
-    {}
-}
-
 /// Follows one history of the cluster.
-pub struct Follower<'a> {
-    pub app: &'a App,
-    pub epoch: &'a Epoch,
+struct Follower<'a> {
+    app: &'a App,
+    epoch: &'a Epoch,
     /// Whether the cluster has refused the view's position.
-    pub must_reload: bool,
+    must_reload: bool,
 }
 
 impl Follower<'_> {
-    async fn run(&mut self, has_stream: bool) {
+    async fn run(&mut self) {
         let mut last_error = String::new();
         loop {
-            let Err(error) = if has_stream { self.follow().await } else { polling::follow_rows(self).await };
+            let Err(error) = self.follow().await;
             // The delivery task reports an outage.
             if self.app.is_online() && error != last_error {
                 tracing::warn!(error, "cannot update the view");
@@ -100,7 +87,7 @@ impl Follower<'_> {
     }
 
     /// Decides how to go on after an error of the feed, and returns its message.
-    pub async fn note_failure(&mut self, error: FeedError) -> String {
+    async fn note_failure(&mut self, error: FeedError) -> String {
         let app = self.app;
         self.must_reload = match &error {
             FeedError::Client(error) => error.problem().is_some_and(|it| it.code == ErrorCode::Malformed),
@@ -121,7 +108,7 @@ impl Follower<'_> {
 
     /// The time up to which rows at `cursor` are complete. It is the present once they have passed the cluster's position at the
     /// last contact. After an outage they start far behind that.
-    pub fn current_at_ms(&self, cursor: &Cursor, movements: &[Movement]) -> Option<i64> {
+    fn current_at_ms(&self, cursor: &Cursor, movements: &[Movement]) -> Option<i64> {
         let has_passed =
             |known: &ClusterPosition| cursor.epoch.as_ref() == Some(&known.epoch) && cursor.seq >= known.seq;
         if self.app.is_online() && self.app.position.borrow().as_ref().is_some_and(has_passed) {
@@ -130,13 +117,13 @@ impl Follower<'_> {
         movements.last().and_then(|last| time::parse(&last.at)).map(|at| at.0)
     }
 
-    pub async fn yield_to_delivery(&self) {
+    async fn yield_to_delivery(&self) {
         // The feed goes on after a timeout too.
         let _ =
             tokio::time::timeout(MAX_DRAIN_WAIT, self.app.is_draining.subscribe().wait_for(|is| !is)).await;
     }
 
-    pub async fn log_load(&self) {
+    async fn log_load(&self) {
         if self.app.blocking(|app| app.view.lock().has_no_rows()).await {
             tracing::warn!(store = %self.app.config.store, "the cluster has no rows for this store; check --store");
         } else {

@@ -7,7 +7,7 @@ use holdfast_sdk::model::{MAX_CLOCK_STEP_MS, Reference, UtcMillis, WriteBackMode
 use holdfast_service::letters;
 use tokio::time::Instant;
 
-use super::{gaps, model_version, text};
+use super::{gaps, text};
 use crate::app::App;
 use crate::storage::TradingSchedule;
 
@@ -46,13 +46,7 @@ pub fn agent_id() -> String {
 /// the checkpoint that the cluster has.
 pub async fn contact(app: &App) -> Result<Epoch, String> {
     let started = Instant::now();
-    let status = app.client.store_status(&app.config.store).await.map_err(|error| match error.problem() {
-        // With authentication, a route that the server lacks needs the admin role.
-        Some(problem) if problem.code == ErrorCode::UnknownRoute || problem.more.contains_key("role") => {
-            "the cluster's release has no store agents; upgrade it, and check that --endpoints names its nodes".to_owned()
-        }
-        _ => text(error),
-    })?;
+    let status = app.client.store_status(&app.config.store).await.map_err(text)?;
     let position = status.cluster.clone().ok_or("the cluster's response lacks its position")?;
     let now = time::parse(&position.now).ok_or("the cluster's response has an invalid time")?;
     let was_ahead = app.clock.now_ms() - now.0 > MAX_CLOCK_STEP_MS;
@@ -111,18 +105,17 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
     Ok(epoch)
 }
 
-/// How far the outbox has been delivered to the history `epoch`, and what needs an operator, if that history can store them.
+/// How far the outbox has been delivered to the history `epoch`, and what needs an operator.
 fn checkpoint_and_warning(app: &App, epoch: &Epoch) -> (Option<Reference>, Option<Reference>) {
     let (mut outbox, view) = (app.outbox.lock(), app.view.lock());
-    if !view.state().has_version_8_in(epoch) {
-        return (None, None);
-    }
     let warning = match &app.warnings(&view)[..] {
         [] => None,
         [only] => Some(letters::reason(only)),
         all => Some(letters::reason(&format!("{} problems: {}", all.len(), all.join("; ")))),
     };
-    let checkpoint = outbox.checkpoint(view.state().delivery.delivered_through());
+    let delivery = &view.state().delivery;
+    let checkpoint =
+        outbox.checkpoint(delivery.delivered_through()).filter(|_| delivery.epoch.as_ref() == Some(epoch));
     (checkpoint, warning.and_then(|text| Reference::new(text.as_str()).ok()))
 }
 
@@ -170,9 +163,7 @@ pub async fn send(
     let mut heartbeat = Heartbeat::new(rfc3339(UtcMillis(through_ms)));
     (heartbeat.backlog, heartbeat.agent_id) = (completeness.backlog, Reference::new(agent_id).ok());
     heartbeat.silent_after_seconds = Some(limit.as_secs().clamp(1, MAX_SILENT_AFTER_SECONDS));
-    if model_version::knows_version_9(app, epoch).await {
-        add_report(app, &mut heartbeat);
-    }
+    add_report(app, &mut heartbeat);
     // The checkpoint would be false in any other history, which a retry could reach.
     let (client, epoch) = (app.client.in_epoch(epoch), epoch.clone());
     (heartbeat.checkpoint, heartbeat.warning) =

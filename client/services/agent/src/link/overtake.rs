@@ -63,8 +63,7 @@ fn next_batch(app: &App) -> Option<Batch> {
         if entry.fault.is_some() || !Report::of(&entry.body)?.is_sale() || outbox.has_reused_id(&entry) {
             return None;
         }
-        let command =
-            events::command(&app.config.store, &event_to_send(&entry, view.state().has_version_9)?).ok()?;
+        let command = events::command(&app.config.store, &event_to_send(&entry)?).ok()?;
         Some((entry.number, BatchCommand { command, idempotency_key: None }))
     });
     let (numbers, commands) = sales.unzip();

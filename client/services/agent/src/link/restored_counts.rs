@@ -18,9 +18,8 @@ pub async fn rebase(
     to: Destination<'_>,
     count: Box<RawValue>,
     basis: &CountBasis,
-    has_last_seen: bool,
 ) -> Result<Box<RawValue>, Problem> {
-    let rebased = Members::of(&count).with_position(last_seen_movement(to, basis).await?, has_last_seen);
+    let rebased = Members::of(&count).with_position(last_seen_movement(to, basis).await?);
     let Ok(command) = events::command(to.store, &rebased) else { return Ok(count) };
     let replies =
         to.client.batch(vec![BatchCommand { command, idempotency_key: None }]).await.map_err(of_cluster)?;

@@ -19,7 +19,6 @@ pub async fn redirect_voids(
     app: &App,
     to: Destination<'_>,
     entries: &[Entry],
-    has_version_9: bool,
 ) -> Result<BTreeMap<u64, Box<RawValue>>, Problem> {
     let is_void = |entry: &&Entry| Report::of(&entry.body).is_some_and(|report| report.is_void());
     let voids: Vec<Entry> = entries.iter().filter(is_void).cloned().collect();
@@ -34,9 +33,7 @@ pub async fn redirect_voids(
     let mut probed = BTreeMap::new();
     for ([first, meant], _) in &voids {
         // The first use goes too, so that the later one cannot take the id from it.
-        if let Some(commands) =
-            plain_command(app, first, has_version_9).zip(plain_command(app, meant, has_version_9))
-        {
+        if let Some(commands) = plain_command(app, first).zip(plain_command(app, meant)) {
             probed.extend([(first.number, commands.0), (meant.number, commands.1)]);
         }
     }
@@ -49,7 +46,7 @@ pub async fn redirect_voids(
         .collect())
 }
 
-fn plain_command(app: &App, entry: &Entry, has_version_9: bool) -> Option<Command> {
+fn plain_command(app: &App, entry: &Entry) -> Option<Command> {
     Report::of(&entry.body).filter(Report::is_plain)?;
-    events::command(&app.config.store, &event_to_send(entry, has_version_9)?).ok()
+    events::command(&app.config.store, &event_to_send(entry)?).ok()
 }

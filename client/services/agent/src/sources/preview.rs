@@ -74,7 +74,7 @@ async fn copy_catalog(client: &Client, view: &mut View) -> Result<(), Box<dyn st
             break;
         }
     }
-    view.finish_catalog(Some(String::new()), 0)?;
+    view.finish_catalog(0)?;
     let rules = client.scale_labels().await?.rules;
     view.note(|state| state.scale_labels = rules);
     Ok(())

@@ -46,12 +46,6 @@ pub fn input(app: &App, source: &Source, row: &Row) -> Result<Option<Input>, Str
             "its quantities depend on the items' units, so it waits for the cluster's catalog".to_owned()
         );
     }
-    if matches!(row, Row::Event(event) if event.needs_version_9()) && !view.state().has_version_9 {
-        return Err(
-            "orderReference and qty_counts need model version 9, so it waits until the cluster has that"
-                .to_owned(),
-        );
-    }
     let mut converter = Converter { view: &mut view, source, warning: None };
     let input = converter.input(row).map_err(view_error)?;
     let warning = converter.warning.map(|warning| format!("source {}: {warning}", source.name));

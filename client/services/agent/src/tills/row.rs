@@ -148,10 +148,6 @@ impl TillEvent {
         event
     }
 
-    pub const fn needs_version_9(&self) -> bool {
-        self.order_reference.is_some() || self.qty_counts.is_some()
-    }
-
     /// The event with its [`ANNOTATIONS`], and with optional texts that the cluster accepts.
     pub(super) fn to_full_json(&self) -> Value {
         let mut event = self.to_json();

@@ -140,7 +140,7 @@ pub async fn apply(to: Destination<'_>, events: &[&RawValue]) -> Result<Vec<Even
         parsed.as_ref().map_err(malformed)?;
         let left_out =
             || Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event");
-        applied(&replies.next().ok_or_else(left_out)??)
+        applied(&replies.next().ok_or_else(left_out)?)
     };
     let outcomes: Vec<Outcome> = parsed.iter().map(outcome).collect();
     let letters: Vec<Letter> =
@@ -148,7 +148,6 @@ pub async fn apply(to: Destination<'_>, events: &[&RawValue]) -> Result<Vec<Even
     // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
         store_dead_letters(to, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
-    batch::check_store_is_accepted(store, &kept)?;
     let ids = events.iter().zip(parsed).map(|(event, id)| id.unwrap_or_else(|_| id_of(event)));
     let mut kept = kept.into_iter();
     Ok(ids.zip(outcomes).map(|(id, outcome)| result(id, outcome, &mut kept)).collect())

@@ -10,7 +10,7 @@ pub fn object(event: &RawValue) -> Option<&str> {
     Some(event.get()).filter(|text| text.starts_with('{'))
 }
 
-/// Converts an event into a command. It needs a newer model version only for the members that it uses.
+/// Converts an event into a command.
 ///
 /// # Errors
 /// Returns a description of what is wrong with the event.

@@ -52,5 +52,5 @@ fn with_member(event: &str, name: &str, value: String) -> Option<Box<RawValue>> 
 pub async fn probe(to: Destination<'_>, events: Vec<Command>) -> Result<Vec<bool>, Problem> {
     let requests = events.into_iter().map(|command| BatchCommand { command, idempotency_key: None });
     let replies = batch::submit(to, requests.collect()).await?.into_iter();
-    Ok(replies.map(|reply| reply.is_ok_and(|reply| reply.result == Err(Refusal::EventExists))).collect())
+    Ok(replies.map(|reply| reply.result == Err(Refusal::EventExists)).collect())
 }

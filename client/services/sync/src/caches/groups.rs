@@ -85,12 +85,7 @@ impl Groups {
             Ok(body) => serde_json::from_slice::<Group>(&body)
                 .map(|group| Some(group.store_ids))
                 .map_err(|error| Error::Protocol(error.to_string())),
-            // A node without the route belongs to a cluster that cannot have groups.
-            Err(Error::Refused(problem))
-                if matches!(problem.code, ErrorCode::UnknownGroup | ErrorCode::UnknownRoute) =>
-            {
-                Ok(None)
-            }
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::UnknownGroup => Ok(None),
             Err(error) => Err(error),
         }
     }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_api::{CatalogItem, ErrorCode};
+use holdfast_api::CatalogItem;
 use holdfast_sdk::model::{ItemId, Quantity};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
@@ -93,12 +93,12 @@ struct CacheState {
     has_poll_failed: bool,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct KitPage {
     items: Vec<CatalogItem>,
     next: Option<u64>,
-    #[serde(rename = "rowlessDigest", alias = "kitsDigest")]
+    #[serde(rename = "rowlessDigest")]
     digest: String,
 }
 
@@ -196,23 +196,9 @@ impl KitCache {
     }
 
     async fn page(&self, after: Option<u64>) -> Result<KitPage, Error> {
-        match self.filtered_page("rowless", after).await {
-            // A node of release 0.4 or earlier lists only kits.
-            Err(Error::Refused(problem)) if problem.code == ErrorCode::Malformed => {
-                self.filtered_page("kits", after).await
-            }
-            page => page,
-        }
-    }
-
-    async fn filtered_page(&self, filter: &str, after: Option<u64>) -> Result<KitPage, Error> {
         let after = after.map(|after| format!("&after={after}")).unwrap_or_default();
-        let request = Relay::get(format!("/catalog?{filter}=true&limit={PAGE_KITS}{after}"), READ_TIMEOUT);
-        match successful_body(self.client.relay(&request).await?) {
-            Ok(body) => serde_json::from_slice(&body).map_err(|error| Error::Protocol(error.to_string())),
-            // A node without the route belongs to a cluster that cannot have kits.
-            Err(Error::Refused(problem)) if problem.code == ErrorCode::UnknownRoute => Ok(KitPage::default()),
-            Err(error) => Err(error),
-        }
+        let request = Relay::get(format!("/catalog?rowless=true&limit={PAGE_KITS}{after}"), READ_TIMEOUT);
+        let body = successful_body(self.client.relay(&request).await?)?;
+        serde_json::from_slice(&body).map_err(|error| Error::Protocol(error.to_string()))
     }
 }

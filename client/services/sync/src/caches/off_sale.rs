@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use holdfast_api::routes::StopSaleRoute;
-use holdfast_api::{Availability, ErrorCode, MovementDetails, OffSale};
+use holdfast_api::{Availability, MovementDetails, OffSale};
 use holdfast_sdk::model::{ItemId, ReasonCode, StoreId, TradingState, UtcMillis};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
@@ -213,18 +213,10 @@ impl OffSaleCache {
 
 async fn read(client: &Client) -> Result<OffSaleLists, Error> {
     let request = Relay::get(StopSaleRoute::OffSale.access().path, READ_TIMEOUT);
-    match successful_body(client.relay(&request).await?) {
-        Ok(body) => serde_json::from_slice::<OffSale>(&body)
-            .map(OffSaleLists::from)
-            .map_err(|error| Error::Protocol(error.to_string())),
-        // A node without the route belongs to a cluster that has nothing off sale. With authentication, it asks for the admin role.
-        Err(Error::Refused(problem))
-            if problem.code == ErrorCode::UnknownRoute || problem.more.contains_key("role") =>
-        {
-            Ok(OffSaleLists::default())
-        }
-        Err(error) => Err(error),
-    }
+    let body = successful_body(client.relay(&request).await?)?;
+    serde_json::from_slice::<OffSale>(&body)
+        .map(OffSaleLists::from)
+        .map_err(|error| Error::Protocol(error.to_string()))
 }
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ impl SilentStores {
         loop {
             match client.store_statuses(true).await {
                 Ok(stores) => *self.0.write() = stores.into_iter().map(|store| store.store_id).collect(),
-                // The follower reports an outage, and a cluster of an older release has no silent stores.
+                // The follower reports an outage.
                 Err(error) => tracing::debug!(%error, "cannot list the silent stores"),
             }
             tokio::time::sleep(POLL_INTERVAL).await;

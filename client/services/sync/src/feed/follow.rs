@@ -11,6 +11,7 @@ use holdfast_sdk::Client;
 use tokio::sync::{Notify, watch};
 use tokio::time::sleep;
 
+use crate::backoff::Backoff;
 use crate::caches::off_sale::OffSaleCache;
 use crate::config::Outbox;
 use crate::delivered::Delivered;
@@ -19,13 +20,13 @@ use crate::feed::progress::Progress;
 use crate::feed::source::{self, Snapshot, SourceError};
 use crate::feed::wakers::Wakers;
 use crate::metrics::Counters;
-use crate::view::{DETAIL_VERSIONS, FeedRecord, Generation, SnapshotRow, ViewError, Views};
+use crate::view::{ALL_DETAILS, FeedRecord, Generation, SnapshotRow, ViewError, Views};
 
 /// The maximum number of snapshot rows that are loaded at once.
 const LOAD_ROWS: usize = 2000;
 /// The pause between two flushes of the view. Changes lost in a crash are replayed from the feed.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(250);
-/// The initial backoff after a failure to read from the cluster. It doubles with each failure that made no progress.
+/// The bounds of the backoff after a failure to read from the cluster.
 const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
 /// How often the cluster is asked for its sequence number. A current view reports a lag of up to this much.
@@ -35,8 +36,8 @@ const MIN_CHECKPOINT_INTERVAL: Duration = Duration::from_millis(10);
 /// How long records wait for a later one to show that their log entry is whole, before the cluster is asked. A busy feed needs
 /// no extra requests.
 const ENTRY_LINGER: Duration = Duration::from_millis(1);
-/// How often the cluster is asked for its model version while the view lacks the details of its rows.
-const VERSION_INTERVAL: Duration = Duration::from_secs(1);
+/// The pause after a failure to read the snapshot for a backfill.
+const BACKFILL_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// The task that applies the cluster's change feed to the local stock view. It is the only writer of the view's rows and of its
 /// outboxes, which hold each store's recent movements.
@@ -76,8 +77,8 @@ enum Event {
     Checkpoint,
     /// The feed has paused, and the last log entry is not known to be whole.
     Idle,
-    /// The cluster reports the details of this model version, which the view lacks.
-    Upgraded(u32),
+    /// The view lacks details of its rows, and it is time to read them.
+    Backfill,
 }
 
 /// Why the follower stopped applying the feed to a view.
@@ -145,7 +146,7 @@ impl Follower {
     /// Follows the feed and rebuilds the view as needed. Returns only on a fatal error, with its reason.
     async fn maintain(&self) -> String {
         let mut rebuild = self.views.current().is_none().then(|| "there is no view".to_owned());
-        let mut wait = FIRST_BACKOFF;
+        let mut backoff = Backoff::new(FIRST_BACKOFF, MAX_BACKOFF);
         loop {
             let (seq, stopped) = match (rebuild.take(), self.views.current()) {
                 (None, Some(view)) => {
@@ -176,8 +177,7 @@ impl Follower {
                 FollowError::Blocked(error) => return error,
             }
             let has_moved = seq.is_some_and(|seq| self.views.current().is_some_and(|view| view.seq() > seq));
-            wait = if has_moved { FIRST_BACKOFF } else { (wait * 2).min(MAX_BACKOFF) };
-            sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
+            backoff.wait(has_moved).await;
         }
     }
 
@@ -187,8 +187,8 @@ impl Follower {
         tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = view.row_count(), "following the feed");
         let (mut damaged, mut checkpoint) = (self.views.damaged(), checkpoints.latest.subscribe());
         let mut feed = source::follow(&self.client, &mark.epoch, mark.seq).ready_chunks(self.batch);
-        let mut version = mark.details_version;
-        let mut upgrade = Box::pin(self.wait_for_details(version, Duration::ZERO));
+        let mut must_read_details = mark.details_level < ALL_DETAILS;
+        let mut details_due = Box::pin(sleep(Duration::ZERO));
         let (mut pending, mut details) = (PendingRecords::default(), None::<Snapshot<_>>);
         let mut may_ask = false;
         loop {
@@ -197,7 +197,7 @@ impl Follower {
                 chunk = feed.next() => Event::Chunk(chunk),
                 _ = checkpoint.changed() => Event::Checkpoint,
                 () = sleep(ENTRY_LINGER), if may_ask => Event::Idle,
-                newer = &mut upgrade, if details.is_none() => Event::Upgraded(newer),
+                () = &mut details_due, if must_read_details => Event::Backfill,
                 _ = damaged.wait_for(|number| *number == view.number) => {
                     return Err(FollowError::Rebuild("the view is corrupt".to_owned()));
                 }
@@ -211,39 +211,22 @@ impl Follower {
                     may_ask = false;
                     continue;
                 }
-                Event::Upgraded(newer) => {
+                Event::Backfill => {
                     details = self.read_details(view).await;
-                    if details.is_some() {
-                        version = newer;
-                    }
-                    upgrade = Box::pin(self.wait_for_details(version, VERSION_INTERVAL));
+                    must_read_details = details.is_none();
+                    details_due.set(sleep(BACKFILL_RETRY_DELAY));
                 }
             }
             let received = pending.last_seq().unwrap_or_else(|| view.seq());
             if let Some(details) = details.take_if(|details| details.seq <= received) {
                 self.write(view, &pending.take_through(details.seq))?;
-                self.backfill(view, &details, version)?;
+                self.backfill(view, &details)?;
             }
             let entry_end = *checkpoint.borrow_and_update();
             self.write(view, &pending.take_whole_entries(entry_end))?;
             may_ask = pending.last_seq().is_some_and(|last| last > entry_end);
             if let Some(failure) = failure {
                 return Err(failure.into());
-            }
-        }
-    }
-
-    /// Waits until the cluster reports row details of a newer model version than `known`, and returns that version. Nothing on
-    /// the feed announces one, so this polls.
-    async fn wait_for_details(&self, known: u32, delay: Duration) -> u32 {
-        if DETAIL_VERSIONS.iter().all(|&version| version <= known) {
-            return std::future::pending().await;
-        }
-        sleep(delay).await;
-        loop {
-            match source::details_version(&self.client).await {
-                Some((_, version)) if version > known => return version,
-                _ => sleep(VERSION_INTERVAL).await,
             }
         }
     }
@@ -261,14 +244,8 @@ impl Follower {
         }
     }
 
-    fn backfill(
-        &self,
-        view: &Generation,
-        details: &Snapshot<Vec<SnapshotRow>>,
-        version: u32,
-    ) -> Result<(), FollowError> {
-        view.backfill(details.seq, &details.rows, version)
-            .inspect_err(|error| self.views.report(view, error))?;
+    fn backfill(&self, view: &Generation, details: &Snapshot<Vec<SnapshotRow>>) -> Result<(), FollowError> {
+        view.backfill(details.seq, &details.rows).inspect_err(|error| self.views.report(view, error))?;
         tracing::info!(seq = details.seq, rows = details.rows.len(), "the view is backfilled");
         Ok(())
     }
@@ -310,14 +287,12 @@ impl Follower {
     async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
         let started = Instant::now();
-        let detailed = source::details_version(&self.client).await;
         let snapshot = source::snapshot(&self.client).await?;
         // The snapshot does not tell what is off sale, and the feed goes on only after it.
         self.off_sale.refresh(&self.client).await.map_err(SourceError::from)?;
-        let version = detailed.filter(|(epoch, _)| *epoch == snapshot.epoch).map(|(_, version)| version);
         let Snapshot { epoch, seq, at_ms, rows } = snapshot;
         let view = self.views.begin(epoch.clone(), seq, at_ms)?;
-        if let Err(stop) = load(&view, rows, version).await {
+        if let Err(stop) = load(&view, rows).await {
             Views::abandon(view);
             return Err(stop);
         }
@@ -334,16 +309,11 @@ impl Follower {
 async fn load(
     view: &Generation,
     rows: impl futures_util::Stream<Item = Result<SnapshotRow, SourceError>> + Unpin,
-    details_version: Option<u32>,
 ) -> Result<(), FollowError> {
     let mut chunks = rows.ready_chunks(LOAD_ROWS);
     while let Some(chunk) = chunks.next().await {
         let rows: Vec<SnapshotRow> = chunk.into_iter().collect::<Result<_, SourceError>>()?;
         view.load(&rows)?;
-    }
-    if let Some(version) = details_version {
-        // The rows were loaded with their details, so only the version is missing.
-        view.backfill(view.seq(), &[], version)?;
     }
     Ok(view.finish()?)
 }

@@ -7,14 +7,11 @@ use futures_util::stream::{Stream, StreamExt, TryStreamExt};
 use holdfast_api::{Cursor, Epoch, IncomingTransfer, MovementDetails, Record, Row as ClusterRow, time};
 use holdfast_sdk::model::{IdError, ItemId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedEventDetails, FeedFilter, Relay};
-use serde::Deserialize;
 
-use crate::view::{DETAIL_VERSIONS, FeedRecord, InTransit, Incoming, Promises, Row, RowDetail, SnapshotRow};
+use crate::view::{FeedRecord, InTransit, Incoming, Promises, Row, RowDetail, SnapshotRow};
 
 /// The time limit for reading the cluster's sequence number. A late response would prove little.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The time limit for reading the cluster's model version.
-const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Why reading the feed or a snapshot failed.
 #[derive(Debug)]
@@ -77,21 +74,6 @@ pub fn follow(
 pub async fn committed_seq(client: &Client) -> Option<u64> {
     let response = client.on_behalf(None).relay(&Relay::get("/readyz", CHECKPOINT_TIMEOUT)).await.ok()?;
     response.applied_seq.filter(|_| response.status == 200)
-}
-
-/// Returns the cluster's epoch, and the newest model version whose row details it reports. Returns `None` if it reports none or no
-/// node responds. Within an epoch the model version only rises, so the result holds for every later snapshot of that epoch.
-pub async fn details_version(client: &Client) -> Option<(Epoch, u32)> {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Status {
-        epoch: Epoch,
-        model_version: u32,
-    }
-    let response = client.relay(&Relay::get("/cluster", STATUS_TIMEOUT)).await.ok()?;
-    let status: Status = serde_json::from_slice(&response.body).ok()?;
-    let version = DETAIL_VERSIONS.into_iter().rfind(|&version| version <= status.model_version)?;
-    Some((status.epoch, version))
 }
 
 /// Reads a snapshot, and keeps the rows that have a detail.
@@ -178,7 +160,6 @@ fn snapshot_row(row: &ClusterRow) -> Result<SnapshotRow, SourceError> {
             committed: row.committed,
             blocked: row.blocked,
             low_stock_at: row.low_stock_at,
-            // Below model version 5 a row has a total but no transfers, and the feed could not keep that total current.
             incoming: transfers.iter().map(|transfer| u128::from(transfer.in_transit.qty)).sum(),
             promises: Promises::of(row.preordered, row.signal_basis.as_deref()),
         },

@@ -166,7 +166,7 @@ fn describe_subscriptions(document: &mut Document) {
         .takes::<NewFilteredSubscription>()
         .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
         .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
-        .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull, Code::ModelVersion])
+        .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
         .refuses(CLUSTER);
     for &route in WebhookRoute::ALL {
         match route {
@@ -179,7 +179,7 @@ fn describe_subscriptions(document: &mut Document) {
                 .takes::<Wanted>()
                 .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
                 .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
-                .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull, Code::ModelVersion])
+                .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
                 .refuses(CLUSTER),
             WebhookRoute::Enable => document
                 .operation(route, "enableSubscription", "Enable a subscription that a 410 response disabled")

@@ -56,8 +56,7 @@ pub struct Wanted {
     #[serde(default)]
     #[schemars(extend("items" = {"type": "string", "enum": Signal::ALL.iter().map(|signal| signal.name()).collect::<Vec<_>>()}))]
     signals: Vec<String>,
-    /// Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
-    /// excludes `signals`.
+    /// Whether order events are delivered instead of movements. The store `*` then means all stores. It excludes `signals`.
     #[serde(default)]
     order_events: bool,
 }

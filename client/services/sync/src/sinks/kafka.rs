@@ -23,7 +23,6 @@ use rskafka::record::Record;
 use tokio::time::{Instant, sleep_until};
 
 use self::leaders::Leader;
-use super::backoff::Backoff;
 use super::sink::{Message, Sink};
 use super::status::SinkStatus;
 use super::target::Target;
@@ -75,7 +74,7 @@ impl Sink for Kafka {
             let (key, value) = (Some(key.into_bytes()), Some(body));
             pending.push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
         }
-        let mut backoff = Backoff::default();
+        let mut backoff = super::backoff();
         while !pending.is_empty() {
             let before = pending.len();
             if let Err(error) = self.send_next(&mut pending).await {

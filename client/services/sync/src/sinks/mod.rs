@@ -6,8 +6,6 @@
 // A build without brokers refuses a sink in its settings, and keeps the routes and metrics.
 #![cfg_attr(not(feature = "brokers"), allow(dead_code))]
 
-#[cfg(feature = "brokers")]
-mod backoff;
 mod cursor_store;
 #[cfg(feature = "brokers")]
 mod kafka;
@@ -27,8 +25,17 @@ mod sink;
 mod status;
 mod target;
 
+use std::time::Duration;
+
 pub use position::Position;
 #[cfg(feature = "brokers")]
 pub use publisher::run;
 pub use status::SinkStatus;
 pub use target::{Target, parse_all};
+
+use crate::backoff::Backoff;
+
+/// The delays between a sink's attempts to publish.
+fn backoff() -> Backoff {
+    Backoff::new(Duration::from_millis(100), Duration::from_secs(10))
+}

@@ -12,7 +12,6 @@ use holdfast_sdk::{Client, FeedError, FeedEvent, FeedEventDetails, FeedFilter};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use super::backoff::Backoff;
 use super::kafka::Kafka;
 use super::nats::Nats;
 use super::position::Position;
@@ -53,7 +52,7 @@ struct Publisher<'a> {
 
 impl Publisher<'_> {
     async fn run(&mut self) {
-        let mut backoff = Backoff::default();
+        let mut backoff = super::backoff();
         loop {
             let before = self.status.records.load(Ordering::Relaxed);
             let Err(error) = match self.to.broker {

@@ -49,7 +49,7 @@ impl<'a> Changes<'a> {
     pub fn set_incoming(&mut self, item: &ItemId, incoming: &Incoming) -> Result<(), ViewError> {
         let Incoming { transfer, to, in_transit } = incoming;
         let staged = self.transfers.insert((to.clone(), item.clone(), transfer.clone()), *in_transit);
-        // The view does not know a transfer from before model version 5 until it is backfilled, so there may be nothing to replace.
+        // A view that awaits its backfill may not know the transfer, so there may be nothing to replace.
         let before = staged.or_else(|| self.stored.transfer(to, item, transfer));
         let Some(row) = self.row(to, item)? else {
             return Err(ViewError::Inconsistent(format!("{transfer} goes to {to}/{item}, which has no row")));

@@ -147,6 +147,7 @@ fn a_backfill_adds_older_transfers_and_keeps_outboxes_and_positions() {
         with(movement(2, 1, "TRANSFER_IN", 11), incoming("T-ended", 0, None)),
         with(movement(3, 2, "EXPECTED", 11), incoming("T-new", 2, None)),
     ];
+    view.state.write().mark.details_level = 0;
     view.write(&records, OUTBOX, all).unwrap();
     view.set_position(subscription(1), Position::At(2));
     let detail = RowDetail { low_stock_at: Some(4), incoming: 9, ..RowDetail::default() };
@@ -154,16 +155,16 @@ fn a_backfill_adds_older_transfers_and_keeps_outboxes_and_positions() {
     let transfers = vec![incoming("T-new", 2, None), incoming("T-old", 7, None)];
     let rows = [SnapshotRow { transfers, ..snapshot_row("S1", "A", complete.clone()) }];
 
-    assert!(matches!(view.backfill(4, &rows, 5), Err(ViewError::Inconsistent(_))));
+    assert!(matches!(view.backfill(4, &rows), Err(ViewError::Inconsistent(_))));
     let other = snapshot_row("S1", "A", Row { last_seq: 2, ..complete.clone() });
-    assert!(matches!(view.backfill(3, &[other], 5), Err(ViewError::Inconsistent(_))));
-    assert_eq!(view.mark().details_version, 0);
+    assert!(matches!(view.backfill(3, &[other]), Err(ViewError::Inconsistent(_))));
+    assert_eq!(view.mark().details_level, 0);
 
-    view.backfill(3, &rows, 5).unwrap();
+    view.backfill(3, &rows).unwrap();
     drop(view);
     let views = reopen(&dir, views);
     let view = views.current().unwrap();
-    assert_eq!(view.mark().details_version, 5);
+    assert_eq!(view.mark().details_level, 7);
     assert_eq!((row(&view), dated(&view)), (Some(complete), json!([{"qty": 9}])));
     assert_eq!(entries(&view, 1), Some(vec![2, 3]));
     assert_eq!(view.position(subscription(1)), Some(Position::At(2)));
@@ -204,15 +205,15 @@ fn a_view_of_release_0_2_is_backfilled_with_preorders_and_the_signal_basis() {
     let (dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&[movement(2, 1, "RESERVED", -4)], OUTBOX, all).unwrap();
-    view.backfill(2, &[], 5).unwrap();
+    view.state.write().mark.details_level = 5;
     let mut current = row(&view).unwrap();
     assert!(current.is_oversold());
     current.detail.promises = Promises { preordered: 4, signals_shelf: true };
     let found = SnapshotRow { store: store(), item: item(), row: current.clone(), transfers: Vec::new() };
-    view.backfill(2, &[found], 7).unwrap();
+    view.backfill(2, &[found]).unwrap();
     drop(view);
     let views = reopen(&dir, views);
     let view = views.current().unwrap();
-    assert_eq!((view.mark().details_version, row(&view)), (7, Some(current.clone())));
+    assert_eq!((view.mark().details_level, row(&view)), (7, Some(current.clone())));
     assert!(!current.is_oversold());
 }

@@ -26,7 +26,7 @@ fn row() -> Row {
 
 fn values() -> Vec<Vec<u8>> {
     let epoch: Epoch = "0197f1d2".parse().unwrap();
-    let mark = Mark { epoch, seq: 7, at_ms: 1_700_000_000_000, base: 3, details_version: 7 };
+    let mark = Mark { epoch, seq: 7, at_ms: 1_700_000_000_000, base: 3, details_level: 7 };
     vec![
         encode(&mark),
         row().encode(),

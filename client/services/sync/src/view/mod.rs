@@ -35,7 +35,7 @@ use tokio::sync::watch;
 pub use error::ViewError;
 pub use generation::{Entries, Generation, Page};
 pub use record::{
-    DETAIL_VERSIONS, Entry, Head, InTransit, Mark, Position, Promises, ResetReason, Row, RowDetail,
+    ALL_DETAILS, Entry, Head, InTransit, Mark, Position, Promises, ResetReason, Row, RowDetail,
 };
 pub use write::{FeedRecord, Incoming, SnapshotRow};
 
@@ -129,7 +129,7 @@ impl Views {
     /// # Errors
     /// Fails if the database cannot be created.
     pub fn begin(&self, epoch: Epoch, seq: u64, at_ms: i64) -> Result<Generation, ViewError> {
-        let mark = Mark { epoch, seq, at_ms, base: seq, details_version: 0 };
+        let mark = Mark { epoch, seq, at_ms, base: seq, details_level: ALL_DETAILS };
         let blocked = |error: std::io::Error| ViewError::Blocked(error.to_string());
         let number = numbers(&self.0.dir).map_err(blocked)?.into_iter().max().unwrap_or(0) + 1;
         let path = path_of(&self.0.dir, number);

@@ -3,13 +3,13 @@
 use holdfast_api::Epoch;
 use holdfast_sdk::model::codec::CodecError;
 pub use holdfast_sdk::model::codec::{decode, encode};
-use holdfast_sdk::model::{FULFILLMENT_VERSION, SHOP_FLOOR_VERSION, SignalBasis, UtcMillis};
+use holdfast_sdk::model::{SignalBasis, UtcMillis};
 use serde::{Deserialize, Serialize};
 
 use super::error::ViewError;
 
-/// The model versions that add fields to rows, oldest first.
-pub const DETAIL_VERSIONS: [u32; 2] = [FULFILLMENT_VERSION, SHOP_FLOOR_VERSION];
+/// The [`Mark::details_level`] of a view whose rows have all their fields.
+pub const ALL_DETAILS: u32 = 7;
 /// The format byte of a row that is stored with its detail. It is far above the codec's formats, with which other rows start.
 const DETAILED_ROW_FORMAT: u8 = 0x80;
 /// The format byte of a row that is stored with its detail and its promises.
@@ -27,9 +27,9 @@ pub struct Mark {
     /// The sequence number of the snapshot that the view was built from. The view retains only stock movements that came after
     /// it.
     pub base: u64,
-    /// The newest model version whose fields every row has, or 0. Of newer fields, a view that was built below their version or by an
-    /// earlier release has only what movements have reported since.
-    pub details_version: u32,
+    /// Which fields every row has: 0 for none of [`RowDetail`], 5 for all but its promises, or [`ALL_DETAILS`]. Of the others, a view
+    /// that an earlier release has built has only what movements have reported, until it is backfilled.
+    pub details_level: u32,
 }
 
 /// A stock row, with the fields that stores see.
@@ -70,7 +70,7 @@ pub struct RowDetail {
     pub promises: Promises,
 }
 
-/// The fields that a row can have from model version 7 on.
+/// A row's pre-orders, and the basis of its signals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Promises {
     /// The promised units that rest on dated deliveries.

@@ -206,7 +206,7 @@ fn a_released_view_is_converted_with_its_transfers_outboxes_and_positions() {
     let dir = released_view(&stored, 0);
     for _ in 0..2 {
         let view = Views::open(dir.path()).unwrap().0.current().unwrap();
-        assert_eq!(view.mark(), Mark { epoch: epoch(), seq: 300, at_ms: 7, base: 1, details_version: 5 });
+        assert_eq!(view.mark(), Mark { epoch: epoch(), seq: 300, at_ms: 7, base: 1, details_level: 5 });
         assert_eq!(row(&view).as_ref(), Some(&stored));
         assert_eq!(view.state.read().rows.transfer(&store(), &"A".parse().unwrap(), "T-1").unwrap().qty, 4);
         assert_eq!((entries(&view, 8), entries(&view, 9)), (None, Some((10..=300).collect())));

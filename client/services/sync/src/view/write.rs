@@ -109,12 +109,12 @@ impl Generation {
         Ok(WriteResult { stores: stores.into_iter().collect() })
     }
 
-    /// Gives the rows their details from a snapshot at the view's sequence number, and marks the view as having all those of
-    /// model version `version`. Outboxes and delivery positions stay as they are.
+    /// Gives the rows their details from a snapshot at the view's sequence number, and marks the view as having all of them.
+    /// Outboxes and delivery positions stay as they are.
     ///
     /// # Errors
     /// Fails if the snapshot does not match the view, which is then unchanged.
-    pub fn backfill(&self, seq: u64, rows: &[SnapshotRow], version: u32) -> Result<(), ViewError> {
+    pub fn backfill(&self, seq: u64, rows: &[SnapshotRow]) -> Result<(), ViewError> {
         if seq != self.seq() {
             return Err(ViewError::Inconsistent(format!(
                 "the snapshot is at {seq}, the view at {}",
@@ -134,7 +134,7 @@ impl Generation {
             }
         }
         changes.finish().into_iter().for_each(|change| state.change(change));
-        state.mark.details_version = version;
+        state.mark.details_level = super::ALL_DETAILS;
         Ok(())
     }
 

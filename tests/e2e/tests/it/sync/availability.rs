@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::{current_bin, view_rebuilds};
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
-use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Receiver, Sync, eventually};
+use holdfast_kit::scenario::upgrade::{fixture_dir, start};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -248,47 +249,31 @@ async fn concurrent_transfers_never_change_the_total() {
 }
 
 #[tokio::test]
-async fn a_transfer_from_before_model_version_5_is_backfilled_without_a_reset() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let node = cluster.http(0);
+async fn a_stored_view_without_its_transfers_is_backfilled_without_a_rebuild() {
+    let fixture = Fixture::unpack(&fixture_dir("42a3f96"));
+    let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     // Delete the fixture's webhook subscriptions, because nothing listens at their URLs.
     for subscription in node.get("/subscriptions").await.expect(200).body["subscriptions"].as_array().unwrap()
     {
         let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().unwrap());
         node.send(Method::DELETE, &path, &[], None).await.expect(200);
     }
-    for store in ["source", "destination"] {
-        create(&node, store, "A", 10).await;
-    }
-    let transfer = json!({"itemId": "A", "fromStoreId": "source", "toStoreId": "destination", "qty": 4});
-    let transfer = ship(&node, transfer).await;
     let mut sync = fixture.prepare_sync(&cluster);
+    std::fs::rename(fixture.dir().join("sync"), &sync.dir).unwrap();
     sync.run();
     sync.ready().await;
     let http = sync.http().with_key(Some(ADMIN_KEY));
-    let (receiver, secret) = (Receiver::start().await, Receiver::secret());
-    receiver.add_secret(&secret);
-    let subscription = json!({"url": receiver.url(), "secret": secret});
-    http.post("/stores/destination/subscriptions", subscription).await.expect(201);
-    eventually("the first reset arrives", || async { receiver.received().pop() }).await;
-    assert_eq!(http.get("/state/destination/A").await.expect(200).body["incoming"], 0);
 
-    Cli::new(&current_bin(), &cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
-    let query = json!({"itemIds": ["A"], "storeIds": ["destination", "source"]});
+    let query = json!({"itemIds": ["A"], "storeIds": ["EARLY-2", "EARLY"]});
     read_until(&http, &query, "the view is backfilled", |response| {
         response.body["items"][0]["stores"][0]["incoming"] == json!([{"qty": 4}])
     })
     .await;
-    node.post_with_key(&format!("{transfer}/receive"), "one-of-four", json!({"qty": 1})).await.expect(200);
+    let receive = "/transfers/T-01981c50-0000-7000-8000-000000000021/receive";
+    node.post_with_key(receive, "one-of-four", json!({"qty": 1})).await.expect(200);
     assert_same(&node, &http, &query).await;
-    assert_eq!(details(&node, &http, "destination", "A").await, json!([0, 0, 3, null]));
-    let messages = eventually("the receipt is delivered", || async {
-        Some(receiver.received()).filter(|messages| messages.len() > 1)
-    })
-    .await;
-    let types: Vec<&Value> = messages.iter().map(|message| &message.body["type"]).collect();
-    assert_eq!(types, ["stock.reset", "stock.movements"]);
-    assert_eq!(view_rebuilds(&http).await, 1);
+    assert_eq!(details(&node, &http, "EARLY-2", "A").await, json!([0, 0, 3, null]));
+    assert_eq!(view_rebuilds(&http).await, 0);
 }
 
 #[tokio::test]

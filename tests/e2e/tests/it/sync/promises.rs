@@ -152,8 +152,9 @@ async fn more_kits_than_fit_in_a_page_are_all_known_and_only_kits_change_their_d
     let sync = Sync::start(&cluster, &[]).await;
     wait_for_total(&sync.http(), &json!({"itemIds": ["K1099"], "storeIds": ["S1"]}), 5).await;
 
-    let digest =
-        || async { node.get("/catalog?kits=true&limit=1").await.expect(200).body["kitsDigest"].clone() };
+    let digest = || async {
+        node.get("/catalog?rowless=true&limit=1").await.expect(200).body["rowlessDigest"].clone()
+    };
     let before = digest().await;
     put(&node, "/catalog/A", json!({"name": "Pen"})).await;
     assert_eq!(digest().await, before);

@@ -3,11 +3,9 @@
 use holdfast_api::path_segment;
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::unicode::{create_row, ids};
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Receiver, Sync, eventually};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Options, SyncService};
-use reqwest::Method;
 use serde_json::{Value, json};
 
 /// Returns the timestamp of a row's last change. It is recent enough for the cluster to accept as an event's `occurredAt`.
@@ -92,39 +90,4 @@ async fn a_scoped_key_reaches_only_its_own_store() {
     for other in ["K%C3%B6ln", "K%C3%B6ln,%20A/B", "K%C3%B6ln,%20A%252FB"] {
         till.get(&format!("/state/{other}")).await.expect_problem(403, "forbidden");
     }
-}
-
-#[tokio::test]
-async fn events_that_need_a_newer_model_version_do_not_block_other_events() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let node = cluster.http(0);
-    // Delete the fixture's webhook subscriptions, because nothing listens at their URLs.
-    let recorded = node.get("/subscriptions").await.expect(200).body;
-    for subscription in recorded["subscriptions"].as_array().unwrap() {
-        let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().unwrap());
-        node.send(Method::DELETE, &path, &[], None).await.expect(200);
-    }
-    create_row(&node, "S1", "A").await;
-    let at = last_change(&node, "S1", "A").await;
-    let mut sync = fixture.prepare_sync(&cluster);
-    sync.run();
-    sync.ready().await;
-    let http = sync.http().with_key(Some(ADMIN_KEY));
-
-    let events = json!([sale("e1", "A", &at), sale("till 1/2", "A", &at), sale("e3", "A", &at)]);
-    let sent = http.post("/stores/S1/events", events).await.expect(207).body;
-    assert_eq!(statuses(&sent), ["APPLIED", "DEAD_LETTERED", "APPLIED"]);
-    assert_eq!(sent["results"][1]["problem"]["code"], "model_version");
-    let path = "/stores/Main%20Street/events";
-    for event in [sale("e1", "A", &at), json!({"eventId": "incomplete"})] {
-        let refused = http.post(path, event).await.expect_problem(422, "model_version");
-        assert!(refused.text.contains("raise-model-version"), "{}", refused.text);
-    }
-
-    Cli::new(&current_bin(), &cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
-    let replay = format!("/dlq/{}/replay", sent["results"][1]["deadLetterId"].as_str().unwrap());
-    assert_eq!(http.post(&replay, json!({})).await.expect(200).body["result"]["status"], "APPLIED");
-    assert_eq!(node.get("/inventory/S1/items/A").await.expect(200).body["onHand"], 7);
-    create_row(&node, "Main Street", "A").await;
-    http.post(path, sale("e1", "A", &at)).await.expect(200);
 }

@@ -116,18 +116,17 @@ impl View {
     }
 
     /// Puts the loaded copy into use. What it changes keeps its old meaning for events before `noticed_ms`.
-    pub fn finish_catalog(&mut self, digest: Option<String>, noticed_ms: i64) -> rusqlite::Result<()> {
+    pub fn finish_catalog(&mut self, noticed_ms: i64) -> rusqlite::Result<()> {
         let codes = "INSERT OR IGNORE INTO past_codes SELECT code, ?, old.item, old.qty FROM codes old LEFT JOIN new_codes new USING (code)
                      WHERE (old.item, old.qty) IS NOT (new.item, new.qty)";
         let kits = "INSERT OR IGNORE INTO past_kits SELECT item, ?, old.json FROM catalog old LEFT JOIN new_catalog new USING (item)
                     WHERE json_array_length(old.json, '$.components') > 0 AND old.json -> 'components' IS NOT new.json -> 'components'";
         self.write(|view| {
             view.forget_past_entries(noticed_ms)?;
-            if view.state.has_version_8 {
-                view.connection.execute(codes, [noticed_ms])?;
-                view.connection.execute(kits, [noticed_ms])?;
-            }
-            view.finish_copy(Copy::Catalog, |state| state.catalog_digest = digest)
+            view.connection.execute(codes, [noticed_ms])?;
+            view.connection.execute(kits, [noticed_ms])?;
+            // The stream states the digest later.
+            view.finish_copy(Copy::Catalog, |state| state.catalog_digest = Some(String::new()))
         })
     }
 
@@ -236,10 +235,10 @@ impl View {
             .collect()
     }
 
-    /// The parts that limit the availability of `item`. From model version 9, untracked ones do not, unless there are no others.
+    /// The parts that limit the availability of `item`. Untracked ones do not, unless there are no others.
     pub fn limiting_parts(&self, item: String) -> rusqlite::Result<Vec<(String, Quantity)>> {
         let parts = self.parts_of(item, None)?;
-        if !self.state.has_version_9 || parts.len() == 1 {
+        if parts.len() == 1 {
             return Ok(parts);
         }
         let mut tracked = Vec::new();

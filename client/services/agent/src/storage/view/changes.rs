@@ -75,7 +75,7 @@ impl View {
     fn load(&mut self, changes: &StoreChanges, load: Load, now_ms: i64) -> rusqlite::Result<()> {
         self.load_rows(&changes.rows, now_ms)?;
         self.load_catalog(&changes.items)?;
-        self.load_incoming(&changes.transfers)?;
+        self.put_transfers("new_incoming", &changes.transfers)?;
         if changes.loading {
             return Ok(());
         }
@@ -83,17 +83,15 @@ impl View {
             self.finish_copy(Copy::Rows, |state| state.current_at_ms = load.started_ms)?;
         }
         self.finish_copy(Copy::Incoming, |_| {})?;
-        self.finish_catalog(Some(String::new()), load.started_ms)
+        self.finish_catalog(load.started_ms)
     }
 
     fn change(
         &mut self,
-        mut changes: StoreChanges,
+        changes: StoreChanges,
         now_ms: i64,
         current_at_ms: Option<i64>,
     ) -> rusqlite::Result<()> {
-        // The line's transfers are at least as new as what its movements say of them.
-        changes.movements.iter_mut().for_each(|movement| movement.incoming = None);
         self.apply_feed(changes.movements, changes.cursor, now_ms, current_at_ms)?;
         self.put_transfers("incoming", &changes.transfers)?;
         for (table, column, ids) in

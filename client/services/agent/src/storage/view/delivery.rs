@@ -164,8 +164,6 @@ impl View {
                 settled_through: old.settled_through.max(old.sent_through).max(kept_through),
                 ..Delivery::default()
             };
-            state.has_version_8 = false;
-            state.has_version_9 = false;
         });
         // The events that are sent again are kept for the full time again.
         if let Err(error) =

@@ -40,7 +40,7 @@ const SCHEMA: &str = "
     CREATE TABLE deliveries (through INTEGER PRIMARY KEY, at_ms INTEGER NOT NULL);
     CREATE TABLE sources (source TEXT, part TEXT, json TEXT NOT NULL, PRIMARY KEY (source, part)) WITHOUT ROWID;";
 
-/// The tables that a view of release 0.3 lacks. That release ignores them, so the format's number is the same.
+/// The tables that a view of release 0.3 lacks. They are added when it is opened.
 const ADDED_TABLES: &str = "
     CREATE TABLE IF NOT EXISTS waiting (number INTEGER PRIMARY KEY, failed_ms INTEGER NOT NULL);
     CREATE TABLE IF NOT EXISTS further_voids (event_id TEXT, number INTEGER, PRIMARY KEY (event_id, number)) WITHOUT ROWID;
@@ -107,13 +107,7 @@ pub struct State {
     pub delivery: Delivery,
     pub catalog_digest: Option<String>,
     pub clock: Option<Anchor>,
-    /// Whether the cluster is known to have model version 8.
-    #[serde(default)]
-    pub has_version_8: bool,
-    /// The same for model version 9.
-    #[serde(default)]
-    pub has_version_9: bool,
-    /// The position in the stream of the store's changes, which a cluster has from model version 8 on.
+    /// The position in the stream of the store's changes.
     #[serde(default)]
     pub stream: Option<StreamPosition>,
     #[serde(default)]
@@ -147,16 +141,6 @@ impl State {
     /// The position of the rows, if they belong to the history `epoch`.
     pub fn seq_in(&self, epoch: &Epoch) -> Option<u64> {
         self.cursor.as_ref().filter(|cursor| cursor.epoch.as_ref() == Some(epoch)).map(|cursor| cursor.seq)
-    }
-
-    /// Whether the history `epoch` is known to have model version 8.
-    pub fn has_version_8_in(&self, epoch: &Epoch) -> bool {
-        self.has_version_8 && self.delivery.epoch.as_ref() == Some(epoch)
-    }
-
-    /// The same for model version 9.
-    pub fn has_version_9_in(&self, epoch: &Epoch) -> bool {
-        self.has_version_9 && self.has_version_8_in(epoch)
     }
 
     fn settle(&mut self) {
@@ -228,16 +212,13 @@ impl View {
         }
     }
 
-    /// Starts to load a new copy, which a position in the stream no longer describes.
+    /// Starts to load a new copy.
     pub fn begin_copy(&mut self, copy: Copy) -> rusqlite::Result<()> {
-        self.write(|view| {
-            view.state.stream = None;
-            view.connection.execute_batch(&copy.schema("new_"))
-        })
+        self.write(|view| view.connection.execute_batch(&copy.schema("new_")))
     }
 
     /// Puts the copy that has been loaded into use.
-    pub fn finish_copy(&mut self, copy: Copy, change: impl FnOnce(&mut State)) -> rusqlite::Result<()> {
+    fn finish_copy(&mut self, copy: Copy, change: impl FnOnce(&mut State)) -> rusqlite::Result<()> {
         self.write(|view| {
             change(&mut view.state);
             copy.tables().iter().try_for_each(|(name, _)| {

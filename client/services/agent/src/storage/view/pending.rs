@@ -218,12 +218,10 @@ impl View {
             return Ok(if is_booked { Vec::new() } else { changes });
         }
         self.remove_pending(item, &target.event_id)?;
-        if self.state.has_version_8 {
-            self.connection.execute(
-                INSERT_PENDING,
-                params![item, void.event_id, void.number, 0, occurred_ms, withdrawal, 0],
-            )?;
-        }
+        self.connection.execute(
+            INSERT_PENDING,
+            params![item, void.event_id, void.number, 0, occurred_ms, withdrawal, 0],
+        )?;
         Ok(Vec::new())
     }
 
@@ -240,7 +238,7 @@ impl View {
         let (item_id, code) = (report.item_id.clone(), report.code.clone());
         let own = report.qty.or(report.counted).map(|qty| Units { item_id, code, qty });
         let (mut changes, occurred_ms) = (Vec::new(), report.occurred_at.get().0);
-        let rule = report.qty_rule(self.state.has_version_9);
+        let rule = report.qty_rule();
         for units in own.iter().chain(report.lines.iter().flatten()) {
             let stated = units.qty.unsigned_abs();
             let (item, whole) = match (&units.item_id, &units.code) {
@@ -307,7 +305,7 @@ impl View {
     pub fn lacks_weight(&self, report: &Report) -> rusqlite::Result<bool> {
         let Some(qty) = report.qty.or(report.counted) else { return Ok(false) };
         let at_ms = Some(report.occurred_at.get().0);
-        let rule = report.qty_rule(self.state.has_version_9);
+        let rule = report.qty_rule();
         Ok(self.units_of(&report.item(), report.code.is_some(), qty.unsigned_abs(), rule, at_ms)?.1.is_none())
     }
 

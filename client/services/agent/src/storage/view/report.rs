@@ -77,11 +77,11 @@ impl Report {
     }
 
     /// How the cluster reads the quantity beside a code.
-    pub(super) fn qty_rule(&self, has_version_9: bool) -> QtyRule {
+    pub(super) fn qty_rule(&self) -> QtyRule {
         match (self.qty_counts, self.kind.as_str()) {
             (Some(stated), _) => QtyRule::Stated(stated),
-            (None, "RECEIPT") if has_version_9 => QtyRule::Delivery,
-            (None, "WASTE" | "ADJUSTMENT") if has_version_9 => QtyRule::Waste,
+            (None, "RECEIPT") => QtyRule::Delivery,
+            (None, "WASTE" | "ADJUSTMENT") => QtyRule::Waste,
             (None, _) => QtyRule::Till,
         }
     }

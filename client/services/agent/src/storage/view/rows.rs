@@ -1,4 +1,4 @@
-//! The store's rows: loaded from a snapshot, kept current from the feed, and read together with the pending events.
+//! The store's rows: loaded and kept current from its stream, and read together with the pending events.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
@@ -115,17 +115,9 @@ impl LocalRow {
     }
 }
 
-/// The units that one transfer or expected delivery has in transit to the store.
-struct InTransit {
-    item: String,
-    transfer: String,
-    qty: u64,
-    expected_at: Option<UtcMillis>,
-}
-
 impl View {
-    /// Adds rows of a snapshot to the copy that is being loaded. A row that has not moved keeps the time of its last change.
-    pub fn load_rows(&mut self, rows: &[StoreRow], now_ms: i64) -> rusqlite::Result<()> {
+    /// Adds rows to the copy that is being loaded. A row that has not moved keeps the time of its last change.
+    pub(super) fn load_rows(&mut self, rows: &[StoreRow], now_ms: i64) -> rusqlite::Result<()> {
         let sql = "REPLACE INTO new_stock
                    VALUES (?1, ?2, coalesce((SELECT changed_ms FROM stock WHERE item = ?1 AND json = ?2), ?3))";
         self.write(|view| {
@@ -137,25 +129,14 @@ impl View {
         })
     }
 
-    /// Adds transfers to the copy that is being loaded.
-    pub fn load_incoming(&mut self, transfers: &[Transfer]) -> rusqlite::Result<()> {
-        self.write(|view| view.put_transfers("new_incoming", transfers))
-    }
-
     pub(super) fn put_transfers(&self, table: &str, transfers: &[Transfer]) -> rusqlite::Result<()> {
-        // Blocked goods are not incoming.
-        transfers.iter().filter(|it| it.from_block_id.is_none()).try_for_each(|it| {
-            let (item, transfer) = (it.item_id.clone(), it.transfer_id.clone());
-            let expected_at = it.expected_at.as_deref().and_then(time::parse);
-            self.put_transfer(table, &InTransit { item, transfer, qty: it.in_transit, expected_at })
-        })
-    }
-
-    fn put_transfer(&self, table: &str, transfer: &InTransit) -> rusqlite::Result<()> {
-        let InTransit { item, transfer, qty, expected_at } = transfer;
         let mut insert =
             self.connection.prepare_cached(&format!("REPLACE INTO {table} VALUES (?, ?, ?, ?)"))?;
-        insert.execute(params![item, transfer, qty, expected_at.map(|at| at.0)]).map(drop)
+        // Blocked goods are not incoming.
+        transfers.iter().filter(|it| it.from_block_id.is_none()).try_for_each(|it| {
+            let expected_ms = it.expected_at.as_deref().and_then(time::parse).map(|at| at.0);
+            insert.execute(params![it.item_id, it.transfer_id, it.in_transit, expected_ms]).map(drop)
+        })
     }
 
     /// Applies the feed up to `cursor`. An event stops being pending in the same transaction in which its movement arrives.
@@ -188,13 +169,6 @@ impl View {
                     view.note_count(&item, &movement, changed_at.copied())?;
                 } else if let Some(at) = movement.occurred_at.as_deref().and_then(time::parse) {
                     change_times.insert(movement.seq, at);
-                }
-                if let Some(incoming) =
-                    movement.incoming.take().filter(|it| it.to_store_id == movement.store_id)
-                {
-                    let expected_at = incoming.expected_at.as_deref().and_then(time::parse);
-                    let (item, transfer, qty) = (item.clone(), incoming.transfer_id, incoming.qty);
-                    view.put_transfer("incoming", &InTransit { item, transfer, qty, expected_at })?;
                 }
                 let row = match changed.entry(item) {
                     Entry::Occupied(known) => known.into_mut(),
@@ -246,7 +220,7 @@ impl View {
             return Ok(Some(row));
         }
         let has_stock = self.catalog_item(item)?.is_some_and(|entry| entry.components.is_empty());
-        Ok((has_stock && self.state.has_version_8).then(StockRow::default))
+        Ok(has_stock.then(StockRow::default))
     }
 
     pub fn row(&self, item: &str) -> rusqlite::Result<Option<LocalRow>> {

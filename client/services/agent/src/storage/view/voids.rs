@@ -1,4 +1,4 @@
-//! Which events of the outbox are voided. From model version 8 on, a void stands unless it is voided itself, in any order of arrival.
+//! Which events of the outbox are voided. A void stands unless it is voided itself, in any order of arrival.
 
 use rusqlite::params;
 
@@ -29,7 +29,7 @@ impl Outbox {
 
 impl View {
     pub(super) fn is_voided(&self, event_id: &str, outbox: &mut Outbox) -> rusqlite::Result<bool> {
-        self.has_void(event_id, outbox, if self.state.has_version_8 { MAX_VOID_CHAIN } else { 0 })
+        self.has_void(event_id, outbox, MAX_VOID_CHAIN)
     }
 
     /// Whether a void stands against an event, following voids of voids for `depth` steps.
@@ -56,9 +56,6 @@ impl View {
         voided: &str,
         outbox: &mut Outbox,
     ) -> rusqlite::Result<Option<Target>> {
-        if !self.state.has_version_8 && self.is_voided(&void.event_id, outbox)? {
-            return Ok(None);
-        }
         if outbox.uses_voided_by(void).is_some_and(|[first, meant]| first != meant) {
             return Ok(None);
         }

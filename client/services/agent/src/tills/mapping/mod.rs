@@ -136,7 +136,7 @@ pub fn text_of(fields: &Fields, column: &str) -> Option<String> {
 impl Mapping {
     pub fn new(settings: MappingSettings) -> Result<Self, String> {
         let mut columns: BTreeMap<_, _> = MEMBERS.map(|member| (member, vec![member.to_owned()])).into();
-        // It needs model version 9, so a till that happens to have such a column must not start to use it.
+        // It changes what a sale books, so a till that happens to have such a column must not start to use it.
         columns.insert("orderReference", Vec::new());
         let named = settings.columns.values().flatten().chain(settings.only.keys()).cloned().collect();
         let has_order_setting = settings.columns.keys().any(|name| is_same_name(name, "orderReference"));

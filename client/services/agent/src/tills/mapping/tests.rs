@@ -62,7 +62,7 @@ fn an_order_column_and_qty_counts_are_opt_in_and_keep_the_identity_of_a_row() {
     mapping.columns.insert("orderReference", vec!["order_reference".to_owned()]);
     mapping.qty_counts = Some(QtyCounts::Units);
     let after = mapping.as_sale(row.as_object().unwrap()).unwrap();
-    assert_eq!([before.needs_version_9(), after.needs_version_9()], [false, true]);
+    assert_eq!(before.to_full_json(), before.to_json());
     assert_eq!((before.content_hash(), before.to_json()), (after.content_hash(), after.to_json()));
     let sent = after.to_full_json();
     assert_eq!([&sent["orderReference"], &sent["qtyCounts"]], ["W-1", "UNITS"]);

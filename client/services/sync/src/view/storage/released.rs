@@ -5,7 +5,7 @@
 //! | `c` | [`ReleasedMark`] |
 //! | `r` store NUL item | a row |
 //! | `t` store NUL item NUL transfer | an open transfer to the row |
-//! | `d`, `q` | present once every row has the details of model version 5, or 7 |
+//! | `d`, `q` | present once the view has reached the details level 5, or 7 |
 //! | `s` store | the [`Head`] of the store's outbox |
 //! | `o` store NUL sequence | the byte 1, the store's previous sequence number, and a movement as JSON |
 //! | `p` subscription | a delivery position |
@@ -13,7 +13,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_api::Epoch;
-use holdfast_sdk::model::{FULFILLMENT_VERSION, SHOP_FLOOR_VERSION, SubscriptionId};
+use holdfast_sdk::model::SubscriptionId;
 use serde::Deserialize;
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -59,7 +59,7 @@ pub fn convert(dir: Directory, number: u64) -> Result<Option<Generation>, ViewEr
         let ReleasedMark { epoch, seq, at_ms, base, rows, checksum } = decode(&mark)?;
         tracing::info!(rows, "converting the view of an earlier release");
         dir.remove(|name| name.starts_with(FILE_NAME))?;
-        let view = Generation::create(dir, number, Mark { epoch, seq, at_ms, base, details_version: 0 })?;
+        let view = Generation::create(dir, number, Mark { epoch, seq, at_ms, base, details_level: 0 })?;
         if (copy(&db, &view)?, view.row_count()) != (checksum, rows) {
             return Err(ViewError::damaged("its rows do not match its checksum"));
         }
@@ -89,8 +89,8 @@ fn copy(db: &sled::Db, view: &Generation) -> Result<u128, ViewError> {
             }
             let mut state = view.state.write();
             match kind {
-                b'd' => state.mark.details_version = FULFILLMENT_VERSION,
-                b'q' => state.mark.details_version = SHOP_FLOOR_VERSION,
+                b'd' => state.mark.details_level = 5,
+                b'q' => state.mark.details_level = 7,
                 _ => state
                     .change(change(&key, &value).ok_or_else(|| ViewError::damaged("a record is malformed"))?),
             }
