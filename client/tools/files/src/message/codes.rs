@@ -194,11 +194,9 @@ messages! {
     units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Their earlier movements stay whole numbers, and programs must now send fractions of the unit";
     unit_not_adopted(item, detail) = "{item} keeps its whole numbers, because {detail}";
     similar_new_store(store, existing) = "the new store {store} and the existing store {existing} differ only in case or punctuation";
-    stores_not_compared(detail) = "the new stores were not compared with the existing ones: {detail}";
     open_stocktake(stocktake, store) = "the stocktake {stocktake} in {store} is not posted yet, and this file's counts supersede its earlier tallies of the same items";
     renamed_by_barcode(line, new, old, advice) = "line {line}: {new} has the barcode of {old}; {advice}";
     renamed_by_absence(new, old, advice) = "the file has new items, such as {new}, and lacks some that have stock, such as {old}; {advice}";
-    details_need_version(detail) = "categories, suppliers, attributes and costs were left out: {detail}";
     catalog_not_imported(what, detail) = "{what} were not imported: {detail}";
     new_delivery_items(count, items) = "items that neither the catalog nor their store has get a row with no stock; check their IDs: {items}";
     old_sales(time) = "the file ends at {time}, so the plan takes its last sales for the most recent ones; choose another date with --as-of";

@@ -28,12 +28,6 @@ impl Fixture {
         Self { _cluster: cluster, http, cli, dir }
     }
 
-    pub fn of(cluster: Cluster) -> Self {
-        let dir = tempfile::tempdir().unwrap();
-        let cli = Cli::new(&current_bin(), &cluster, dir.path());
-        Self { http: cluster.http(0), _cluster: cluster, cli, dir }
-    }
-
     pub fn write(&self, name: &str, text: &str) {
         std::fs::write(self.dir.path().join(name), text).unwrap();
     }
