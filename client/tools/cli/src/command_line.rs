@@ -75,10 +75,6 @@ pub struct Cli {
     /// configured otherwise
     #[arg(long, global = true, value_name = "KEY")]
     pub idempotency_key: Option<String>,
-    /// Write progress to standard error as JSON lines, for the back office
-    // A back office of release 0.4 passes this until it is restarted after an upgrade.
-    #[arg(long = "report-progress", hide = true)]
-    pub reports_progress: bool,
     #[command(subcommand)]
     pub command: Command,
 }
@@ -197,8 +193,8 @@ pub enum Command {
     ///
     /// Detects the file's format and columns. By default, existing rows are left unchanged and those that differ from the file
     /// are reported. With --mode set, every quantity is applied as a count, and the rows that the file lacks are reported. In
-    /// both modes, an interrupted import can be resumed by running it again. From model version 8, it prints a run ID, with
-    /// which holdfast undo takes it back.
+    /// both modes, an interrupted import can be resumed by running it again. It prints a run ID, with which holdfast undo
+    /// takes it back.
     ///
     /// Exits with 1 if the file has no usable row, or if any line was rejected; the reject file lists those lines with the
     /// reasons.

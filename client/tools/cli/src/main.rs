@@ -21,7 +21,7 @@ mod setup;
 use std::env;
 use std::process::ExitCode;
 
-use holdfast_engines::output::job_events::EventSink;
+use holdfast_engines::output::job_events;
 use holdfast_engines::output::{self, Output};
 use holdfast_engines::{Threads, block_on};
 use holdfast_job::{JOB_ARGUMENT, JobEvent};
@@ -33,7 +33,7 @@ fn main() -> ExitCode {
         return match job::read() {
             Ok((cli, staff)) => run(cli, staff, &Output::new(output::Format::Job)),
             Err(reason) => {
-                EventSink::Stdout.emit(&JobEvent::InvalidRequest(reason));
+                job_events::emit(&JobEvent::InvalidRequest(reason));
                 ExitCode::FAILURE
             }
         };
@@ -43,7 +43,6 @@ fn main() -> ExitCode {
         Format::Table => output::Format::Table,
         Format::Json => output::Format::Json,
     });
-    let out = if cli.reports_progress { out.reporting_progress() } else { out };
     run(cli, env::var(dispatch::STAFF_VARIABLE).ok(), &out)
 }
 

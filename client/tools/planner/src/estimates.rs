@@ -76,7 +76,6 @@ struct Activity {
 pub struct Planner<'a> {
     pub(crate) history: &'a History,
     pub(crate) today: f64,
-    pub(crate) plans_ranking: bool,
     pub(crate) clocks: Vec<TradingClock>,
     /// By store, an average row's till sales a day, and the share of sales that is lost.
     till_rates: Vec<f64>,
@@ -116,25 +115,11 @@ impl<'a> Planner<'a> {
         let items = vec![ItemEvidence::default(); history.table.items.len()];
         let today = history.day_of(Some(now));
         let clocks = trading_clocks(history, today);
-        let mut planner = Self {
-            history,
-            today,
-            plans_ranking: true,
-            clocks,
-            till_rates: Vec::new(),
-            loss_shares: Vec::new(),
-            items,
-        };
+        let mut planner =
+            Self { history, today, clocks, till_rates: Vec::new(), loss_shares: Vec::new(), items };
         planner.pool_sales();
         planner.pool_losses();
         planner
-    }
-
-    /// Plans no ranking buffers, which a cluster below model version 8 does not have.
-    #[must_use]
-    pub const fn without_ranking(mut self) -> Self {
-        self.plans_ranking = false;
-        self
     }
 
     fn trading_days(&self, key: Key, first: f64, last: f64) -> f64 {

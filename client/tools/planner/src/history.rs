@@ -210,7 +210,7 @@ impl History {
         match kind {
             _ if day < 0.0 => {}
             "CREATED" => row.create(day),
-            // Below model version 9, an import books a negative balance as a sale, which only its undo reverses.
+            // An import before model version 9 booked a negative balance as a sale, which only its undo reverses.
             "SOLD" if movement.run_id.is_some() => {}
             _ if movement.is_of_negative_balance() => {}
             "POLICY" if is_coded(ReasonCode::SaleStopped) => row.set_stopped(true, self.timeline),

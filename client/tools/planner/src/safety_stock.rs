@@ -177,7 +177,7 @@ impl<'a> Planner<'a> {
             current: estimate.stock.safety_stock,
             planned,
             withheld,
-            ranking_buffer: if self.plans_ranking && planned > safety_stock { planned } else { 0 },
+            ranking_buffer: if planned > safety_stock { planned } else { 0 },
             safety_stock,
             current_ranking_buffer: estimate.stock.ranking_buffer,
             available,

@@ -50,7 +50,6 @@ pub enum KeyCommand {
     /// Give an API key a new secret and print it. The old one stays valid for a while
     ///
     /// The key keeps its name, roles and stores, so a request that is retried with the new secret takes effect once.
-    /// Needs model version 9.
     ///
     /// Example: holdfast key rotate till-4 --overlap 7d
     Rotate {
@@ -156,10 +155,7 @@ async fn list(client: &Client, out: &Output) -> CliResult {
     });
     for (node, own) in join_all(of_nodes).await {
         match own {
-            Ok(own) if own.uses_since.is_some() => merge_uses(&mut list, own),
-            Ok(_) => {
-                out.note(&format!("warning: {node} runs release 0.5, which does not record the use of keys"));
-            }
+            Ok(own) => merge_uses(&mut list, own),
             Err(error) => out.note(&format!("warning: uses at {node} are missing: {error}")),
         }
     }

@@ -2,15 +2,15 @@
 
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{ErrorCode, Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings};
-use holdfast_sdk::model::{Refusal, Setting, VERSION_9, VERSION_10};
+use holdfast_sdk::model::{Refusal, Setting};
 
 use crate::duration;
 
 /// The least Jaro-Winkler similarity at which a setting is suggested for an unknown name.
 const MIN_SIMILARITY: f64 = 0.8;
 
-/// The settings that are true or false, each with the model version that it needs.
-const SWITCHES: [(&str, u32); 2] = [(REQUIRE_KNOWN_STORES, VERSION_9), (RECEIPT_NOTICES, VERSION_10)];
+/// The settings that are true or false.
+const SWITCHES: [&str; 2] = [REQUIRE_KNOWN_STORES, RECEIPT_NOTICES];
 
 /// One argument.
 #[derive(Debug, Clone)]
@@ -25,7 +25,7 @@ pub fn change(text: &str) -> Result<Change, String> {
     let (name, text) = text.split_once('=').ok_or_else(|| format!("expected NAME=VALUE, got {text:?}"))?;
     let value = if name.ends_with("Ms") {
         duration::millis(text)
-    } else if SWITCHES.iter().any(|&(switch, _)| switch == name) {
+    } else if SWITCHES.contains(&name) {
         switch(text)
     } else if name.ends_with("Bytes") {
         size_bytes(text)
@@ -46,13 +46,7 @@ fn switch(text: &str) -> Result<u64, String> {
 }
 
 fn names() -> impl Iterator<Item = &'static str> + Clone {
-    Setting::all().map(Setting::name).chain(SWITCHES.map(|(name, _)| name))
-}
-
-/// The model version that the setting `name` needs, if there is such a setting.
-pub fn needed_version(name: &str) -> Option<u32> {
-    let numeric = Setting::all().find(|setting| setting.name() == name).map(Setting::model_version);
-    numeric.or_else(|| SWITCHES.iter().find(|&&(switch, _)| switch == name).map(|&(_, version)| version))
+    Setting::all().map(Setting::name).chain(SWITCHES)
 }
 
 fn size_bytes(text: &str) -> Result<u64, String> {

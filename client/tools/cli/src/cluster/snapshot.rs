@@ -46,7 +46,7 @@ async fn default_nodes(client: &Client) -> Vec<String> {
     members.into_iter().map(|(endpoint, _)| endpoint).collect()
 }
 
-/// Requests the snapshot. A proxy, or a node of an older release, may stop waiting before the snapshot has even begun.
+/// Requests the snapshot. A proxy may stop waiting before the snapshot has even begun.
 async fn request(client: &Client, node: &str) -> Result<Value, Error> {
     loop {
         match client.snapshot_of(node).await {

@@ -88,8 +88,7 @@ impl Backup {
 /// How a backup is stored.
 #[derive(Debug, Clone, Copy, clap::Args)]
 struct Compression {
-    /// Store backups uncompressed, so that releases 0.1 and 0.2 can read them while the cluster's model version is one that
-    /// they support
+    /// Store backups uncompressed, for a destination that compresses or deduplicates files itself
     #[arg(long)]
     no_compress: bool,
 }

@@ -65,7 +65,7 @@ pub struct SafetyStockArgs {
     /// [default: 10%, or no limit with --risk]
     #[arg(long, value_name = "PERCENT", value_parser = max_withheld)]
     max_withheld: Option<f64>,
-    /// Withhold nothing, and use the buffers only to rank the stores of a group. Needs model version 8
+    /// Withhold nothing, and use the buffers only to rank the stores of a group
     #[arg(long, conflicts_with = "max_withheld")]
     rank_only: bool,
     /// Usual time from an order to its pick, up to 30d
@@ -107,7 +107,7 @@ pub struct CountsArgs {
     /// Rank the rows by the units that are likely to be wrong, or by their cost
     #[arg(long, default_value = "units", value_parser = ["units", "value"])]
     rank_by: String,
-    /// Open blind stocktakes, whose counters do not see the book figures. Needs model version 10
+    /// Open blind stocktakes, whose counters do not see the book figures
     #[arg(long)]
     blind: bool,
     /// Only list the rows, and open no stocktake
@@ -144,8 +144,7 @@ pub struct ReplenishmentArgs {
     /// Suggest only deliveries from suppliers
     #[arg(long)]
     no_transfers: bool,
-    /// Request the suggested transfers, with one reference for each route. Their units stay on hand until staff ship them. Needs
-    /// model version 9
+    /// Request the suggested transfers, with one reference for each route. Their units stay on hand until staff ship them
     #[arg(long, conflicts_with = "no_transfers")]
     request_transfers: bool,
     #[command(flatten)]

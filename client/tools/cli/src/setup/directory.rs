@@ -102,9 +102,7 @@ impl Directory {
     pub fn warn_of_admin_services(&self, out: &Output) {
         for key in &self.manifest.admin_services {
             let fix = self.command(&format!("rotate-key {key}"));
-            out.note(&format!(
-                "warning: the {key} key is a full admin. Once every node is upgraded, run: {fix}"
-            ));
+            out.note(&format!("warning: the {key} key is a full admin; replace it with: {fix}"));
         }
     }
 

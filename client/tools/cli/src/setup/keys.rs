@@ -64,9 +64,6 @@ pub struct Keys {
 impl Keys {
     pub async fn register(mut self, out: &Output) -> CliResult {
         let (client, admins) = (self.admin()?, &self.directory.manifest.admin_services);
-        if admins.is_empty() {
-            check_nodes_know_service_keys(&client).await?;
-        }
         let cluster = self.check_none_is_revoked(&client).await?;
         for key in Key::SERVICES {
             let file = self.directory.key_file(key);
@@ -147,7 +144,6 @@ impl Keys {
         let mut registration = key.registration(false);
         registration.secret_hash = Some(hash(&read_secret(next)?));
         if self.directory.manifest.admin_services.contains(&key) {
-            check_nodes_know_service_keys(&client).await?;
             client.create_key(&registration).await?;
             self.directory.manifest.admin_services.retain(|other| *other != key);
             self.directory.manifest.keys_to_revoke.push(key);
@@ -233,18 +229,4 @@ async fn check_old_secret_is_unused(client: &Client, key: Key, name: &Actor) -> 
         ))),
         None => Ok(()),
     }
-}
-
-/// Refuses while a running node is of release 0.5, which would turn the services away. Such a node records no use of keys either.
-async fn check_nodes_know_service_keys(client: &Client) -> CliResult {
-    // This waits for a cluster that is still starting.
-    client.keys().await?;
-    for (node, status) in discover_live(client).await {
-        if status.is_ok() && client.of([&node])?.keys().await?.uses_since.is_none() {
-            return Err(Failure::Check(format!(
-                "{node} runs release 0.5, which needs admin keys for backups and the sync service; upgrade every node first"
-            )));
-        }
-    }
-    Ok(())
 }

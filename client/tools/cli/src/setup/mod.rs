@@ -112,7 +112,7 @@ enum SetupCommand {
     /// Give the admin key or a service's key a new secret, without an outage
     ///
     /// Install the folders, and then run it again with --finish. Until then the old secret is valid too, a service's for at most
-    /// 7 days. This also replaces the admin keys that release 0.5 gave to backups and the sync service.
+    /// 7 days. A service that has an admin key gets one without that role.
     ///
     /// Example: holdfast setup rotate-key backup
     RotateKey {

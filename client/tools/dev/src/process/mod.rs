@@ -33,8 +33,7 @@ pub struct Process {
 /// The identity of a process, which guards against PID reuse.
 #[derive(Debug)]
 enum Identity {
-    /// Preferred where it exists. It recognises the processes that releases up to 0.3 started, which hold no lock, and shows that
-    /// a process has been killed before it is gone.
+    /// Preferred where it exists. It shows that a process has been killed before it is gone.
     Procfs(procfs::Entry),
     /// Works on any Unix.
     Lock { pid_file: PidFile, ports: Vec<u16> },

@@ -13,6 +13,7 @@ use super::chain::{
     PAUSED_STORE, STORES, TOASTER, TRADED_ITEMS, VINEGAR, YORK, all_stores, id,
 };
 use super::history::Shelves;
+use super::web_shop::WebShop;
 use super::{DAY_MS, Load};
 
 /// The numbers of this module's records follow those of today's other work.
@@ -78,7 +79,7 @@ async fn add_orders(load: &Load) -> CliResult {
     let mut commands = Vec::new();
     for (number, (store, item, is_collected)) in (FIRST_NUMBER..).zip(orders) {
         let order = load.id("O", number);
-        commands.extend(load.shop.paid_order(&order, &format!("WEB-{}", 1001 + number), store, &[item]));
+        commands.extend(WebShop::paid_order(&order, &format!("WEB-{}", 1001 + number), store, &[item]));
         if is_collected {
             commands.push(json!({"op": "fulfilOrder", "orderId": order, "fulfillmentId": "collected"}));
         }

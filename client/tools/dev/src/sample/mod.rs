@@ -16,11 +16,9 @@ use std::fs;
 use futures_util::TryStreamExt;
 use futures_util::future::try_join_all;
 use holdfast_engines::clock;
-use holdfast_engines::cluster::model_version;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{CatalogQuery, Client, MovementQuery};
 use serde::{Deserialize, Serialize};
 
@@ -104,16 +102,12 @@ async fn load_once(layout: &Layout, out: &Output) -> CliResult {
         }
         (_, Some(marker)) => (marker, true),
         (_, None) if !is_empty(callers.admin()).await? => return Err(refuse("has other data")),
-        (_, None) if !model_version::is_reached(callers.admin(), VERSION_9).await? => {
-            return Err(refuse("is below model version 9"));
-        }
         (epoch, None) => (Marker { epoch, started_at_ms: clock::now().0, is_complete: false }, false),
     };
     claim(layout, Component::Trade)?;
     marker.save(layout)?;
     out.note("loading the sample chain");
-    let load =
-        Load { shop: WebShop::new(&callers).await?, callers, now_ms: marker.started_at_ms, is_resumed };
+    let load = Load { shop: WebShop::new(&callers), callers, now_ms: marker.started_at_ms, is_resumed };
     load.callers.create_keys().await?;
     history::open_stores(&load).await?;
     let shelves = try_join_all(STORES.iter().map(|store| history::trade_four_weeks(&load, store))).await?;

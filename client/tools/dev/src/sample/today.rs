@@ -10,6 +10,7 @@ use super::chain::{
     TRADED_ITEMS, YORK, barcode, id,
 };
 use super::history::Shelves;
+use super::web_shop::WebShop;
 use super::{DAY_MS, HOUR_MS, Load};
 
 const CASSEROLE: &Item = &ITEMS[TRADED_ITEMS];
@@ -30,7 +31,7 @@ pub async fn add(load: &Load, shelves: &[Shelves]) -> CliResult {
 async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
     let order = |number: usize| load.id("O", number);
     let paid = |number: usize, store: usize, items: &[&Item]| {
-        load.shop.paid_order(&order(number), &format!("WEB-{}", 1001 + number), &STORES[store], items)
+        WebShop::paid_order(&order(number), &format!("WEB-{}", 1001 + number), &STORES[store], items)
     };
     let mut commands = Vec::from_iter(
         [

@@ -92,8 +92,7 @@ impl Trade {
     }
 
     async fn order(&mut self, store: &Store, item: &Item) -> CliResult {
-        // The cluster's model version may have been raised since the last order.
-        let shop = WebShop::new(&self.callers).await?;
+        let shop = WebShop::new(&self.callers);
         let order = format!("O-{}", Uuid::now_v7());
         let reference = format!("WEB-{}", 100_000 + clock::now().0 / 10_000 % 900_000);
         if shop.sell(&order, &reference, store, item).await? {

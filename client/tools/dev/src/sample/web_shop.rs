@@ -1,9 +1,7 @@
 //! The checkout of the sample's web shop, for click-and-collect orders of one unit of each item.
 
-use holdfast_engines::cluster::model_version;
 use holdfast_engines::output::failure::Failure;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::VERSION_10;
 use serde_json::{Value, json};
 
 use super::callers::{Callers, apply, send};
@@ -14,35 +12,29 @@ const PAYMENT_SECONDS: u64 = 900;
 
 pub struct WebShop {
     pub client: Client,
-    has_version_10: bool,
 }
 
 impl WebShop {
-    pub async fn new(callers: &Callers) -> Result<Self, Failure> {
-        let has_version_10 = model_version::is_reached(callers.admin(), VERSION_10).await?;
-        Ok(Self { client: callers.web_shop(), has_version_10 })
+    pub fn new(callers: &Callers) -> Self {
+        Self { client: callers.web_shop() }
     }
 
     /// The commands that place and pay an order.
-    pub fn paid_order(&self, order: &str, reference: &str, store: &Store, items: &[&Item]) -> [Value; 2] {
+    pub fn paid_order(order: &str, reference: &str, store: &Store, items: &[&Item]) -> [Value; 2] {
         let lines = Vec::from_iter(
             items.iter().map(|item| json!({"storeId": store.id, "itemId": item.id(), "qty": 1})),
         );
         let total: u64 = items.iter().map(|item| item.price_minor).sum();
-        let mut place = json!({
+        let basket = Value::from_iter(items.iter().map(|item| json!({"itemId": item.id(), "qty": 1})));
+        let place = json!({
             "op": "placeOrder", "orderId": order, "reference": reference, "fulfillment": "DEFERRED", "lines": lines,
-            "ttlSeconds": PAYMENT_SECONDS,
+            "ttlSeconds": PAYMENT_SECONDS, "expectedLines": basket,
         });
-        let mut pay = json!({
+        let pay = json!({
             "op": "payOrder", "orderId": order, "paymentId": format!("pay-{reference}"), "outcome": "SUCCEEDED",
             "amountMinor": total, "currency": if store.group == "England" { "GBP" } else { "EUR" }, "reacquire": true,
+            "expectedLines": basket, "merge": true,
         });
-        if self.has_version_10 {
-            let basket = Value::from_iter(items.iter().map(|item| json!({"itemId": item.id(), "qty": 1})));
-            place["expectedLines"] = basket.clone();
-            pay["expectedLines"] = basket;
-            pay["merge"] = true.into();
-        }
         [place, pay]
     }
 
@@ -54,7 +46,7 @@ impl WebShop {
         store: &Store,
         item: &Item,
     ) -> Result<bool, Failure> {
-        let [place, pay] = self.paid_order(order, reference, store, &[item]);
+        let [place, pay] = Self::paid_order(order, reference, store, &[item]);
         let payment = pay["paymentId"].clone();
         // The item is sold out or off sale, and the buyer leaves without paying.
         if send(&self.client, place, &[409]).await?.is_none() {

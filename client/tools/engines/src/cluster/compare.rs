@@ -78,8 +78,7 @@ macro_rules! balances {
 #[derive(Debug, Serialize, Deserialize)]
 struct Row {
     balances: Balances,
-    /// Below model version 5, neither snapshots nor the feed list what is in transit, so the view cannot know it.
-    incoming: Option<u64>,
+    incoming: u64,
 }
 
 type Rows<T> = BTreeMap<ItemId, T>;
@@ -95,9 +94,8 @@ impl CompareOptions {
         let service = SyncService::new(&self.sync, client)?;
         let read =
             snapshot_retry::fold(client, None, BTreeMap::<String, Vec<Box<[u8]>>>::new, |stores, row| {
-                let incoming =
-                    Some(row.incoming).filter(|&units| units == 0 || !row.incoming_transfers.is_empty());
-                let encoded = codec::encode(&(&row.item_id, Row { balances: balances!(row), incoming }));
+                let encoded =
+                    codec::encode(&(&row.item_id, Row { balances: balances!(row), incoming: row.incoming }));
                 stores.entry(row.store_id).or_default().push(encoded.as_slice().into());
                 Ok(())
             });
@@ -178,7 +176,7 @@ impl Comparison {
             let is_same = |seen: &ViewRow| row.balances == balances!(seen);
             match view.get(item) {
                 Some(seen) if seen.last_seq > seq => self.newer += 1,
-                Some(seen) if is_same(seen) && row.incoming.is_none_or(|units| units == seen.incoming) => {
+                Some(seen) if is_same(seen) && row.incoming == seen.incoming => {
                     self.same += 1;
                 }
                 // Shipping changes the destination's `incoming` without a movement on its row.

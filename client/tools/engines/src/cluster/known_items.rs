@@ -10,8 +10,6 @@ use holdfast_sdk::{CatalogQuery, Client, Error};
 
 use crate::output::{Output, amounts};
 
-/// The status with which a release without a catalog responds.
-const NOT_FOUND: u16 = 404;
 /// Enough to read the items of a page of orders in a few round trips.
 const CONCURRENT_READS: usize = 16;
 
@@ -89,12 +87,8 @@ pub async fn for_each(
     let mut query = CatalogQuery::default();
     query.store_id = store.cloned();
     let mut entries = client.catalog_items(&query);
-    loop {
-        match entries.try_next().await {
-            Ok(Some(entry)) => visit(entry),
-            Ok(None) => return Ok(()),
-            Err(Error::Refused(problem)) if problem.status == NOT_FOUND => return Ok(()),
-            Err(error) => return Err(error),
-        }
+    while let Some(entry) = entries.try_next().await? {
+        visit(entry);
     }
+    Ok(())
 }

@@ -6,12 +6,10 @@ use holdfast_sdk::api::{ErrorCode, REQUIRE_KNOWN_STORES, StoreEntry};
 use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{Client, Error};
 
-/// Returns the stores that have rows or a record, or `None` if the node's release or the caller's role has no directory.
+/// Returns the stores that have rows or a record, or `None` if the caller's role may not read them.
 pub async fn directory(client: &Client) -> Result<Option<Vec<StoreEntry>>, Error> {
     match client.store_directory().await {
-        Err(error) if matches!(error.code(), Some(ErrorCode::UnknownRoute | ErrorCode::Forbidden)) => {
-            Ok(None)
-        }
+        Err(error) if error.code() == Some(ErrorCode::Forbidden) => Ok(None),
         stores => stores.map(Some),
     }
 }

@@ -47,7 +47,7 @@ impl<'a> LedgerScan<'a> {
         Ok(scan)
     }
 
-    /// Narrows the scan to one store's movements and the events of its orders. Needs a node of release 0.5 or later.
+    /// Narrows the scan to one store's movements and the events of its orders.
     pub fn select_store(&mut self, store: StoreId) {
         (self.query.store_id, self.query.order_events) = (Some(store), true);
     }

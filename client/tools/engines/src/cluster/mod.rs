@@ -6,7 +6,6 @@ pub mod known_items;
 pub mod known_stores;
 pub(crate) mod ledger_scan;
 pub mod members;
-pub mod model_version;
 pub mod open_stocktakes;
 pub(crate) mod snapshot_retry;
 pub mod transfers;

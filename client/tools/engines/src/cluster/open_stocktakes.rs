@@ -4,12 +4,9 @@ use holdfast_sdk::api::{Stocktake, StocktakeStatus};
 use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{Client, Error};
 
-/// The stocktakes that are open or being posted. A node of an older release has no such route, and none.
+/// The stocktakes that are open or being posted.
 pub async fn unfinished(client: &Client, store: Option<&StoreId>) -> Result<Vec<Stocktake>, Error> {
-    let mut found = match client.stocktakes(store, None).await {
-        Err(Error::Refused(problem)) if problem.status == 404 => Vec::new(),
-        found => found?,
-    };
+    let mut found = client.stocktakes(store, None).await?;
     found.retain(|stocktake| matches!(stocktake.status, StocktakeStatus::Open | StocktakeStatus::Posting));
     Ok(found)
 }

@@ -1,6 +1,6 @@
 //! Reads whole lists of transfers.
 
-use holdfast_sdk::api::{ErrorCode, TransferDetails};
+use holdfast_sdk::api::TransferDetails;
 use holdfast_sdk::{Client, Error, TransferQuery};
 
 use crate::runs::BATCH;
@@ -19,11 +19,8 @@ pub async fn all(client: &Client, mut query: TransferQuery) -> Result<Vec<Transf
     }
 }
 
-/// Returns the open requests that `query` selects. A release without requests refuses their status, and has none.
+/// Returns the open requests that `query` selects.
 pub async fn requests(client: &Client, mut query: TransferQuery) -> Result<Vec<TransferDetails>, Error> {
     query.status = Some("REQUESTED".to_owned());
-    match all(client, query).await {
-        Err(error) if error.code() == Some(ErrorCode::Malformed) => Ok(Vec::new()),
-        found => found,
-    }
+    all(client, query).await
 }

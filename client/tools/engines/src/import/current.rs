@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_files::columns::KnownItems;
 use holdfast_sdk::api::{ErrorCode, Row};
-use holdfast_sdk::model::{ItemId, StoreId, VERSION_8};
+use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error};
 
 use super::row::RowState;
@@ -14,7 +14,7 @@ use crate::cluster::members::fetch_statuses;
 use crate::cluster::snapshot_retry;
 use crate::output::failure::{CliResult, Failure};
 
-/// The most stores that always get a snapshot each. A node of an older release scans all rows for every snapshot.
+/// The most stores that always get a snapshot each. For so few, asking the nodes for their size saves nothing.
 const MAX_STORE_SNAPSHOTS: usize = 16;
 
 /// The rows that take about as long to read as another snapshot takes to open.
@@ -168,6 +168,5 @@ async fn reads_by_store(client: &Client, stores: usize) -> bool {
         return true;
     }
     let mut statuses = fetch_statuses(client).await.into_iter().filter_map(|(_, status)| status.ok());
-    statuses
-        .any(|status| status.model_version >= VERSION_8 && status.rows >= stores as u64 * ROWS_PER_REQUEST)
+    statuses.any(|status| status.rows >= stores as u64 * ROWS_PER_REQUEST)
 }

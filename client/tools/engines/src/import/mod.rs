@@ -25,7 +25,7 @@ use std::path::PathBuf;
 
 use holdfast_files::columns::{ImportArgs, StockArgs};
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{UtcMillis, VERSION_10};
+use holdfast_sdk::model::UtcMillis;
 
 pub use self::checks::max_change::MaxChange;
 pub(crate) use self::commands::create;
@@ -34,7 +34,6 @@ pub use self::modes::as_of::AsOf;
 use self::read::ImportFile;
 use self::steps::Import;
 use crate::Task;
-use crate::cluster::model_version;
 use crate::files::paths::check_outputs;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
@@ -97,9 +96,6 @@ impl ImportOptions {
         let reject_path = self.reject_file.clone().unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         check_outputs(&self.file, &[reject_path.as_path()])?;
         self.check_flags()?;
-        if self.cost_from.is_some() && !model_version::is_reached(client, VERSION_10).await? {
-            return Err(Failure::Check(model_version::needed_by("--cost-from", VERSION_10)));
-        }
         let mut file = ImportFile::read(&self, client, out, &reject_path).await?;
         file.entries.cost_from = self.cost_from;
         Import { options: &self, client, out, file }.execute(&reject_path).await

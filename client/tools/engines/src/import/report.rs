@@ -173,7 +173,7 @@ impl Tally {
 pub struct Report<'a> {
     #[serde(flatten)]
     pub tally: &'a Tally,
-    /// Absent in a dry run, and below model version 8.
+    /// Absent in a dry run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_id: Option<RunId>,
     pub stock_change: StockChange,

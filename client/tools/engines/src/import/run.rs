@@ -12,32 +12,26 @@ use sha2::{Digest, Sha256};
 
 use super::catalog::CatalogTable;
 use super::row::FileRow;
-use crate::runs::{agreements, changes};
+use crate::runs::changes;
 use crate::{clock, runs};
 
 /// How long after its start an unfinished run is continued under another `--as-of`. The next night's import is a run of its own, even
 /// if the file is the same.
 const RESUME_WINDOW_MS: i64 = 12 * 3600 * 1000;
 
-/// What an import's commands say about their run. The default adds nothing, for a cluster below model version 8.
-#[derive(Clone, Copy, Default)]
+/// What an import's commands say about their run.
+#[derive(Clone, Copy)]
 pub struct RunLabel {
-    pub id: Option<RunId>,
+    pub id: RunId,
     pub book_entry: bool,
-    /// Whether a book entry may be negative or agree without a movement, and whether the cluster records changes of settings.
-    pub has_version_9: bool,
 }
 
 impl RunLabel {
-    /// The run, if the cluster can keep the settings and the catalog entries that it replaces.
-    pub fn undoable(self) -> Option<RunId> {
-        self.id.filter(|_| self.has_version_9)
-    }
-
     pub fn on(self, batch: impl IntoIterator<Item = BatchCommand>) -> Vec<BatchCommand> {
         let label = |BatchCommand { command, idempotency_key }| BatchCommand {
-            command: command
-                .with_tagged(|it| (it.run, it.book_entry) = (self.id, it.book_entry || self.book_entry)),
+            command: command.with_tagged(|it| {
+                (it.run, it.book_entry) = (Some(self.id), it.book_entry || self.book_entry);
+            }),
             idempotency_key,
         };
         batch.into_iter().map(label).collect()
@@ -51,12 +45,11 @@ pub struct Counts<'a> {
     pub last_row: &'a FileRow,
 }
 
-/// Returns the run of an import of `rows`, and whether it has movements already. `entries` is set if an undo covers them and the
-/// rows' settings.
+/// Returns the run of an import of `rows` and `entries`, and whether it has movements already.
 pub async fn choose(
     client: &Client,
     rows: &[FileRow],
-    entries: Option<&CatalogTable>,
+    entries: &CatalogTable,
     counts: Option<Counts<'_>>,
 ) -> Result<(RunId, bool), Error> {
     if !rows.iter().any(|row| row.has_quantity) {
@@ -68,7 +61,7 @@ pub async fn choose(
             content.update(part);
         }
         content.update(row.on_hand.to_le_bytes());
-        if !row.has_quantity || (entries.is_some() && row.settings() != StatedSettings::default()) {
+        if !row.has_quantity || row.settings() != StatedSettings::default() {
             let StatedSettings { safety_stock, backorder_limit, low_stock_at, retired } = row.settings();
             content.update(format!(
                 "{:?}",
@@ -76,19 +69,18 @@ pub async fn choose(
             ));
         }
     }
-    for digest in entries.iter().flat_map(|it| &it.entries).flat_map(|(_, entry)| entry.digests()) {
+    for digest in entries.entries.iter().flat_map(|(_, entry)| entry.digests()) {
         content.update(digest.to_le_bytes());
     }
-    let has_changes = async |run| Ok::<_, Error>(entries.is_some() && changes::exist(client, run).await?);
     let id = |generation: u64| runs::id_from(content.clone().chain_update(generation.to_le_bytes()));
     let is_used = async |generation| {
         Ok(runs::extent(client, id(generation)).await?.is_some()
-            || !agreements::of_run(client, id(generation)).await?.is_empty()
-            || has_changes(id(generation)).await?)
+            || !client.agreements_of_run(id(generation)).await?.is_empty()
+            || changes::exist(client, id(generation)).await?)
     };
     let unused = first_unused(is_used).await?;
     if let Some(latest) = unused.checked_sub(1).map(id)
-        && !has_changes(runs::undo_id(latest)).await?
+        && !changes::exist(client, runs::undo_id(latest)).await?
     {
         match is_continued(client, latest, rows, counts).await {
             Ok(true) => return Ok((latest, true)),
@@ -126,7 +118,7 @@ async fn is_continued(
     counts: Option<Counts<'_>>,
 ) -> Result<bool, Error> {
     let Some(first_row) = rows.iter().find(|row| row.has_quantity) else { return Ok(false) };
-    let agreed = agreements::of_run(client, run).await?;
+    let agreed = client.agreements_of_run(run).await?;
     if agreed.iter().any(|it| it.withdrawn_rows > 0)
         || runs::extent(client, runs::undo_id(run)).await?.is_some()
     {
@@ -147,7 +139,7 @@ async fn is_continued(
     }
     let Some(Counts { as_of, last_row }) = counts else { return Ok(first_seq.is_some()) };
     let counted_at = async |row: &FileRow| {
-        let of_row = agreements::of_store(client, &row.store, Some(&row.item)).await?;
+        let of_row = client.agreements_of_store(&row.store, Some(&row.item)).await?;
         let agreed_at = of_row.iter().rfind(|it| it.run_id == run).map(|it| it.occurred_at.get());
         let Some(first_seq) = first_seq.filter(|_| agreed_at.is_none()) else { return Ok(agreed_at) };
         let history = runs::history_from(client, (&row.store, &row.item), first_seq).await?;
@@ -163,21 +155,12 @@ async fn is_continued(
 
 #[cfg(test)]
 mod tests {
-    use super::super::commands;
     use super::*;
 
     #[tokio::test]
     async fn the_search_finds_the_generation_after_the_latest() {
         for used in 0..70 {
             assert_eq!(first_unused(async |generation| Ok(generation < used)).await.unwrap(), used);
-        }
-    }
-
-    #[test]
-    fn commands_without_a_run_keep_their_released_form() {
-        let row = FileRow::implied_zero("S1".parse().unwrap(), "A".parse().unwrap());
-        for released in [commands::create(&row.store, &row.item, 1), commands::count(&row, 0, UtcMillis(1))] {
-            assert_eq!(RunLabel::default().on([released.clone()])[0].command, released.command);
         }
     }
 }

@@ -1,13 +1,13 @@
 //! Takes a file that has been read through the rest of its import: the checks, the catalog, the stock and the report.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::path::Path;
 
 use holdfast_files::FileError;
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::model::{MAX_RUN_CHANGES, VERSION_8, VERSION_9};
+use holdfast_sdk::model::MAX_RUN_CHANGES;
 
 use super::absent::AbsentRows;
 use super::catalog::{self, CatalogReport};
@@ -19,7 +19,7 @@ use super::read::ImportFile;
 use super::report::{Refused, Report, Tally};
 use super::run::{self, Counts, RunLabel};
 use super::{ImportOptions, edits};
-use crate::cluster::{model_version, open_stocktakes};
+use crate::cluster::open_stocktakes;
 use crate::output::Output;
 use crate::output::confirm::{Loss, can_ask};
 use crate::output::failure::{CliResult, Failure};
@@ -45,28 +45,19 @@ impl Import<'_> {
         }
         self.warn(renamed.iter().map(|rename| rename.warning.clone()));
         self.check_selection(&current, &absent);
-        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
-        let has_runs = has_version_9 || model_version::is_reached(client, VERSION_8).await?;
-        if options.correction && !has_runs {
-            return Err(Failure::Check(model_version::needed_by("--correction", VERSION_8)));
-        }
         self.check_change(&current, &mut absent).await?;
-        let mut catalog = self.check_catalog(has_version_9).await?;
+        let mut catalog = self.check_catalog().await?;
 
-        let label = if has_runs && !options.dry_run {
-            self.start_run(&absent, has_version_9).await?
-        } else {
-            RunLabel::default()
-        };
+        let label = if options.dry_run { None } else { Some(self.start_run(&absent).await?) };
         if self.write_catalog(catalog.as_mut(), label).await? {
             current = CurrentRows::fetch(client, &self.file.table, &self.file.known, None).await?;
         }
         let bar = out.progress(self.file.table.rows.len() as u64, "import");
         let mut tally = Tally::new(options.dry_run, options.max_listed, (&self.file.known).into(), bar);
-        let written = self.write_rows(&current, has_runs, label, &mut tally).await;
+        let written = self.write_rows(&current, label, &mut tally).await;
         self.reject(tally.finish())?;
         written?;
-        if !options.dry_run {
+        if let Some(label) = label {
             if let Some(time) = self.file.complete_at().filter(|_| options.zero_absent) {
                 absent.zero(client, out, time, label).await?;
             }
@@ -81,7 +72,7 @@ impl Import<'_> {
             || catalog.as_ref().is_some_and(|it| it.not_imported.is_none());
         let report = Report {
             tally: &tally,
-            run_id: label.id,
+            run_id: label.map(|label| label.id),
             stock_change: absent.added_to(&tally),
             rejected: file.rejections.count(),
             reject_file: (!options.dry_run).then(|| reject_path.display().to_string()),
@@ -184,8 +175,7 @@ impl Import<'_> {
             .check_doubtful(&self.file.doubtful_stores)
             .map_err(|cause| FileError::of(&options.file, vec![cause]))?;
         new_stores.announce(out, options.dry_run, options.max_listed);
-        let similar = new_stores.similar_names(client, options.max_listed).await;
-        self.warn(similar.unwrap_or_else(|error| vec![codes::stores_not_compared(error.to_string())]));
+        self.warn(new_stores.similar_names(options.max_listed));
         if self.file.complete_at().is_some() {
             let mut open = open_stocktakes::unfinished(client, None).await?;
             open.retain(|it| it.tallies > 0 && self.file.table.store(it.store_id.as_str()).is_some());
@@ -226,18 +216,8 @@ impl Import<'_> {
         loss.confirm(out, options.yes)
     }
 
-    /// Leaves out what the cluster or the key does not allow. Starts the catalog's report, if the file has entries.
-    async fn check_catalog(&mut self, has_version_9: bool) -> Result<Option<CatalogReport>, Failure> {
-        if self.file.entries.has_details() && !has_version_9 {
-            let reason = model_version::needed_by("importing them", VERSION_9);
-            if self.file.entries.has_stop_sales() {
-                return Err(Failure::Check(format!(
-                    "nothing was changed, because the file has stop-sales: {reason}"
-                )));
-            }
-            self.warn([codes::details_need_version(reason)]);
-            self.file.entries.remove_details();
-        }
+    /// Leaves out what the key does not allow. Starts the catalog's report, if the file has entries.
+    async fn check_catalog(&mut self) -> Result<Option<CatalogReport>, Failure> {
         let entries = &mut self.file.entries;
         if entries.entries.is_empty() && !self.file.is_catalog_only {
             return Ok(None);
@@ -262,7 +242,7 @@ impl Import<'_> {
     }
 
     /// Chooses the run, and names it before anything is written, so that an interrupted import can be undone too.
-    async fn start_run(&self, absent: &AbsentRows, has_version_9: bool) -> Result<RunLabel, Failure> {
+    async fn start_run(&self, absent: &AbsentRows) -> Result<RunLabel, Failure> {
         let Self { options, client, out, ref file } = *self;
         let last_absent = absent.last_counted();
         let last = match &last_absent {
@@ -270,26 +250,23 @@ impl Import<'_> {
             None => file.as_of.zip(file.table.rows.iter().rfind(|row| row.has_quantity)),
         };
         let counts = last.map(|(as_of, last_row)| Counts { as_of, last_row });
-        let (id, is_continued) =
-            run::choose(client, &file.table.rows, has_version_9.then_some(&file.entries), counts).await?;
+        let (id, is_continued) = run::choose(client, &file.table.rows, &file.entries, counts).await?;
         out.announce_run(id);
         if is_continued {
             out.note(&format!(
                 "this continues an earlier import of the same rows; holdfast undo {id} takes back both"
             ));
-        } else if has_version_9 && !(file.table.rows.is_empty() && file.entries.entries.is_empty()) {
+        } else if !(file.table.rows.is_empty() && file.entries.entries.is_empty()) {
             out.note(&format!("holdfast undo {id} takes back this import"));
-        } else if !file.table.rows.is_empty() {
-            out.note(&format!("holdfast undo {id} takes back this import's stock"));
         }
-        Ok(RunLabel { id: Some(id), book_entry: !options.physical_count, has_version_9 })
+        Ok(RunLabel { id, book_entry: !options.physical_count })
     }
 
     /// Writes or previews the units and the entries. Returns whether the rows must be read again.
     async fn write_catalog(
         &mut self,
         report: Option<&mut CatalogReport>,
-        label: RunLabel,
+        label: Option<RunLabel>,
     ) -> Result<bool, Failure> {
         let Self { options, client, out, ref mut file } = *self;
         let mut are_rows_stale = false;
@@ -306,7 +283,7 @@ impl Import<'_> {
                 entries,
                 &file.table,
                 options.correction,
-                label.undoable(),
+                label.map(|label| label.id),
                 report,
             )
             .await?;
@@ -323,27 +300,25 @@ impl Import<'_> {
         Ok(are_rows_stale)
     }
 
-    /// Writes or previews the stock and the settings.
+    /// Writes the stock and the settings, or previews them without a `label`.
     async fn write_rows(
         &self,
         current: &CurrentRows,
-        has_runs: bool,
-        label: RunLabel,
+        label: Option<RunLabel>,
         tally: &mut Tally,
     ) -> CliResult {
-        let (client, rows, dry_run) = (self.client, &self.file.table.rows, self.options.dry_run);
-        settings_only::apply(client, rows, current, (!dry_run).then_some(label), tally).await?;
-        match self.file.as_of {
+        let (client, rows) = (self.client, &self.file.table.rows);
+        settings_only::apply(client, rows, current, label, tally).await?;
+        match (self.file.as_of, label) {
             _ if !self.file.has_quantities => Ok(()),
-            Some(as_of) if dry_run => set_mode::preview(client, rows, current, as_of, tally).await,
-            Some(as_of) => set_mode::apply(client, rows, current, as_of, label, tally).await,
-            None => {
-                let vacant =
-                    if has_runs { vacant::find(client, rows, current).await? } else { HashSet::new() };
-                if dry_run {
+            (Some(as_of), None) => set_mode::preview(client, rows, current, as_of, tally).await,
+            (Some(as_of), Some(label)) => set_mode::apply(client, rows, current, as_of, label, tally).await,
+            (None, _) => {
+                let vacant = vacant::find(client, rows, current).await?;
+                let Some(label) = label else {
                     create_mode::preview(rows, current, &vacant, tally);
                     return Ok(());
-                }
+                };
                 create_mode::apply(client, rows, current, &vacant, label, tally).await
             }
         }

@@ -3,41 +3,26 @@
 use std::io;
 
 use holdfast_job::{JobEvent, Progress};
-use holdfast_process::{print_stderr, write_stdout};
+use holdfast_process::write_stdout;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle, TermLike};
 use serde_json::value::RawValue;
 
 const LINES_PER_SECOND: u8 = 5;
 
-/// The stream to which events are written.
-#[derive(Debug, Clone, Copy)]
-pub enum EventSink {
-    /// For a job.
-    Stdout,
-    /// For `--report-progress`.
-    Stderr,
-}
-
-impl EventSink {
-    /// Writes an event as one line. A failure is ignored, because a job that writes must run to its end even if its reader has gone.
-    pub fn emit(self, event: &JobEvent) {
-        match self {
-            Self::Stdout => drop(write_stdout((event.encode() + "\n").as_bytes())),
-            Self::Stderr => print_stderr(event.encode()),
-        }
-    }
+/// Writes an event as one line of standard output. A failure is ignored, because a job that writes must run to its end even if its
+/// reader has gone.
+pub fn emit(event: &JobEvent) {
+    drop(write_stdout((event.encode() + "\n").as_bytes()));
 }
 
 pub(super) fn emit_report(json: &str) {
     // A line feed in JSON text is never part of a string.
-    EventSink::Stdout.emit(&JobEvent::Report(
-        RawValue::from_string(json.replace('\n', "")).expect("a report is valid JSON"),
-    ));
+    emit(&JobEvent::Report(RawValue::from_string(json.replace('\n', "")).expect("a report is valid JSON")));
 }
 
 /// A progress bar that is drawn as events.
-pub(super) fn bar(events: EventSink, total: u64, what: &'static str) -> ProgressBar {
-    let target = ProgressDrawTarget::term_like_with_hz(Box::new(JsonLines(events)), LINES_PER_SECOND);
+pub(super) fn bar(total: u64, what: &'static str) -> ProgressBar {
+    let target = ProgressDrawTarget::term_like_with_hz(Box::new(JsonLines), LINES_PER_SECOND);
     let style = ProgressStyle::with_template("{pos} {len} {msg}");
     let bar = ProgressBar::with_draw_target(Some(total), target);
     bar.with_style(style.expect("the template is valid")).with_message(what)
@@ -51,7 +36,7 @@ fn parse_bar(text: &str) -> Option<Progress> {
 
 /// A terminal that keeps the bar's text, and ignores the padding and the cursor movements around it.
 #[derive(Debug)]
-struct JsonLines(EventSink);
+struct JsonLines;
 
 impl TermLike for JsonLines {
     fn width(&self) -> u16 {
@@ -60,7 +45,7 @@ impl TermLike for JsonLines {
 
     fn write_str(&self, text: &str) -> io::Result<()> {
         if let Some(progress) = parse_bar(text) {
-            self.0.emit(&JobEvent::Progress(progress));
+            emit(&JobEvent::Progress(progress));
         }
         Ok(())
     }

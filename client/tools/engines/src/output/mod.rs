@@ -21,7 +21,6 @@ use holdfast_sdk::model::RunId;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
-use self::job_events::EventSink;
 use crate::output::failure::{CliResult, Failure};
 
 /// The output format.
@@ -39,25 +38,18 @@ pub enum Format {
 #[derive(Debug, Clone, Copy)]
 pub struct Output {
     format: Format,
-    /// Where progress is written as events, if a program follows it.
-    events: Option<EventSink>,
 }
 
 impl Output {
     /// Selects a format.
-    pub fn new(format: Format) -> Self {
-        Self { format, events: (format == Format::Job).then_some(EventSink::Stdout) }
-    }
-
-    /// Writes progress to standard error as JSON lines.
-    pub const fn reporting_progress(self) -> Self {
-        Self { events: Some(EventSink::Stderr), ..self }
+    pub const fn new(format: Format) -> Self {
+        Self { format }
     }
 
     /// Tells the back office the run's ID, which it needs even if the job is interrupted.
     pub(crate) fn announce_run(&self, run: RunId) {
-        if let Some(events) = self.events {
-            events.emit(&JobEvent::RunId(run));
+        if self.format == Format::Job {
+            job_events::emit(&JobEvent::RunId(run));
         }
     }
 
@@ -128,7 +120,7 @@ impl Output {
     pub fn failure(&self, failure: &Failure) {
         match failure {
             failure if self.format == Format::Job => {
-                EventSink::Stdout.emit(&JobEvent::Failed(Box::new(failure.describe())));
+                job_events::emit(&JobEvent::Failed(Box::new(failure.describe())));
             }
             Failure::Program(_) if !self.is_json() => {}
             failure if self.is_json() => print_stderr(escape_json_controls(failure.value().to_string())),
@@ -147,8 +139,8 @@ impl Output {
     }
 
     fn bar(&self, total: u64, what: &'static str, template: &str) -> ProgressBar {
-        if let Some(events) = self.events {
-            return job_events::bar(events, total, what);
+        if self.format == Format::Job {
+            return job_events::bar(total, what);
         }
         if self.is_json() {
             return ProgressBar::hidden();

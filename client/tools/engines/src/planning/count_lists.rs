@@ -6,7 +6,7 @@ use futures_util::TryStreamExt;
 use holdfast_planner::CountReason;
 use holdfast_sdk::api::{CountList, CountListReason, CountListRow, ErrorCode, RankBy};
 use holdfast_sdk::model::StoreId;
-use holdfast_sdk::{Client, CountListQuery, Error};
+use holdfast_sdk::{Client, CountListQuery};
 use serde_json::{Value, json};
 
 use super::counts::Plan;
@@ -16,24 +16,16 @@ use crate::cluster::known_items::Units;
 use crate::output::Output;
 use crate::output::failure::Failure;
 
-/// Returns the first `rows` of each selected store's list, or `None` if a node is too old to have count lists.
+/// Returns the first `rows` of each selected store's list.
 pub async fn read(
     client: &Client,
     out: &Output,
     input: &Input,
     (rows, rank_by): (usize, RankBy),
-) -> Result<Option<(Plan, LeftOut)>, Failure> {
+) -> Result<(Plan, LeftOut), Failure> {
     // All plans need the same access.
     input.open_scan(client).await?;
-    // A node refuses a route that it does not know to any key but an admin's.
-    let is_unknown = |error: &Error| match error.code() {
-        Some(ErrorCode::Forbidden) => rank_by == RankBy::Units,
-        code => code == Some(ErrorCode::UnknownRoute),
-    };
-    let off_sale = match client.off_sale().await {
-        Err(error) if is_unknown(&error) => return Ok(None),
-        off_sale => off_sale?,
-    };
+    let off_sale = client.off_sale().await?;
     let (mut plan, mut left_out) = (Plan::new(), LeftOut::new(&off_sale, input));
     let mut stores = client.stocked_stores().await?;
     stores.retain(|store| store.rows > 0 && input.selects(store.store_id.as_str()));
@@ -49,7 +41,6 @@ pub async fn read(
     for store in stores.iter().map(|store| &store.store_id) {
         let list = loop {
             match client.count_list(store, &query).await {
-                Err(error) if is_unknown(&error) => return Ok(None),
                 // Each request makes the node read further, so it needs no pause.
                 Ok(list) if !list.complete => {
                     if !std::mem::replace(&mut has_waited, true) {
@@ -77,7 +68,7 @@ pub async fn read(
         }
     }
     plan.units = units;
-    Ok(Some((plan, left_out)))
+    Ok((plan, left_out))
 }
 
 fn line(store: &StoreId, row: &CountListRow, units: &Units) -> Value {

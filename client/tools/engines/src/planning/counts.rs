@@ -107,16 +107,13 @@ impl CountsOptions {
         out: &Output,
     ) -> Result<(Plan, LeftOut, Option<SalesReport>), Failure> {
         let rows = usize::from(self.rows);
-        if !self.input.is_customised()
-            && rows <= CountList::MAX_ROWS
-            && let Some((plan, left_out)) =
-                count_lists::read(client, out, &self.input, (rows, self.rank_by)).await?
-        {
+        if !self.input.is_customised() && rows <= CountList::MAX_ROWS {
+            let (plan, left_out) = count_lists::read(client, out, &self.input, (rows, self.rank_by)).await?;
             return Ok((plan, left_out, None));
         }
         if self.rank_by != RankBy::Units {
             return Err(Failure::Check(format!(
-                "--rank-by value needs the nodes' count lists; upgrade the nodes, or drop --sales, --history and --peers and ask for at most {} rows",
+                "--rank-by value needs the nodes' count lists; drop --sales, --history and --peers, and ask for at most {} rows",
                 CountList::MAX_ROWS
             )));
         }

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use holdfast_planner::History;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::api::{ErrorCode, OffSale, Row};
-use holdfast_sdk::model::{StoreId, TradingState, UtcMillis, VERSION_9};
+use holdfast_sdk::api::{ErrorCode, Row};
+use holdfast_sdk::model::{StoreId, TradingState, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
 use super::cohorts;
@@ -17,8 +17,8 @@ use super::ordered::{Ordered, reference_prefix};
 use super::past_sales::{SalesFile, SalesOptions, SalesReport};
 use super::requests;
 use crate::clock;
+use crate::cluster::known_items;
 use crate::cluster::ledger_scan::LedgerScan;
-use crate::cluster::{known_items, model_version};
 use crate::output::Output;
 use crate::output::failure::Failure;
 
@@ -74,8 +74,6 @@ pub struct Reader<'a> {
     scan: LedgerScan<'a>,
     start: UtcMillis,
     has_found_start: bool,
-    /// Whether the plan is one of replenishment, and the cluster has requested transfers.
-    pub reads_requests: bool,
     /// The untracked items.
     unplanned: HashSet<String>,
     /// The cohorts still to read. `None` stands for all that the scan selects.
@@ -145,19 +143,15 @@ impl Input {
             ));
             start = oldest;
         }
-        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
         let replenishes = purpose.replenishes();
         let (mut left_out, mut paused_stores) = (LeftOut::default(), BTreeSet::new());
-        let off_sale =
-            if has_version_9 && purpose != Purpose::ClearBuffers { off_sale(client).await? } else { None };
-        if let Some(off_sale) = &off_sale {
-            left_out = LeftOut::new(off_sale, self);
-            let paused = off_sale.stores.iter().filter(|store| store.trading_state == TradingState::Paused);
-            paused_stores.extend(paused.map(|store| store.store_id.to_string()));
-        }
         let (mut unplanned, mut terms, mut units) =
             (HashSet::new(), Terms::default(), known_items::Units::default());
         if purpose != Purpose::ClearBuffers {
+            let off_sale = client.off_sale().await?;
+            left_out = LeftOut::new(&off_sale, self);
+            let paused = off_sale.stores.iter().filter(|store| store.trading_state == TradingState::Paused);
+            paused_stores.extend(paused.map(|store| store.store_id.to_string()));
             known_items::for_each(client, self.store.as_ref(), |entry| {
                 unplanned.extend((!entry.tracked).then(|| entry.item_id.to_string()));
                 units.add(&entry);
@@ -168,7 +162,7 @@ impl Input {
             .await?;
         }
         // A file of sales is in memory as a whole, and its end is chosen once for all stores.
-        let is_divisible = has_version_9 && reads_all_stores && (self.store.is_some() || sales.is_none());
+        let is_divisible = reads_all_stores && (self.store.is_some() || sales.is_none());
         let cohorts =
             if is_divisible { self.cohorts(client, out, purpose, &left_out).await? } else { vec![None] };
         let cohorts = cohorts.into_iter();
@@ -178,7 +172,6 @@ impl Input {
             scan,
             start,
             has_found_start: false,
-            reads_requests: off_sale.is_some() && replenishes,
             unplanned,
             cohorts,
             sales,
@@ -229,14 +222,6 @@ impl Input {
     }
 }
 
-/// Returns `None` for a node that predates store records, stop-sales and requested transfers.
-async fn off_sale(client: &Client) -> Result<Option<OffSale>, Error> {
-    match client.off_sale().await {
-        Err(error) if error.code() == Some(ErrorCode::UnknownRoute) => Ok(None),
-        off_sale => off_sale.map(Some),
-    }
-}
-
 impl Reader<'_> {
     /// The rows and the lines of the sales file that the plan has not used.
     pub const fn findings(&self) -> (&LeftOut, Option<&SalesReport>) {
@@ -274,8 +259,11 @@ impl Reader<'_> {
         out: &Output,
     ) -> Result<bool, Error> {
         // A request that is shipped before the rows are read then counts twice, which is better than not at all.
-        let requests =
-            if self.reads_requests { requests::list_open(self.client, store).await? } else { Vec::new() };
+        let requests = if self.purpose.replenishes() {
+            requests::list_open(self.client, store).await?
+        } else {
+            Vec::new()
+        };
         // This precedes the rows, so that a line that is ordered in between is never ordered again.
         if self.purpose.replenishes() && store.is_none_or(|store| self.input.selects(store.as_str())) {
             self.ordered.read(self.client, store.or(self.input.store.as_ref()), &requests).await?;

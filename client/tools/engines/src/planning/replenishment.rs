@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use holdfast_planner::{Cover, Planner, Position, Suggestion, allocate};
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
@@ -14,7 +13,6 @@ use super::input::{DAY_SECONDS, Input, Purpose};
 use super::listing::Listing;
 use super::requests;
 use super::spool::Spool;
-use crate::cluster::model_version;
 use crate::export::Column;
 use crate::export::Kind::{Json, Number, Text};
 use crate::output::failure::{CliResult, Failure};
@@ -67,9 +65,6 @@ impl ReplenishmentOptions {
         }
         let purpose = if self.no_transfers { Purpose::SuggestDeliveries } else { Purpose::SuggestTransfers };
         let mut reader = self.input.open(client, out, &self.listing, purpose).await?;
-        if self.request_transfers && !reader.reads_requests {
-            return Err(Failure::Check(model_version::needed_by("--request-transfers", VERSION_9)));
-        }
         let [minimum_days, target_days] =
             [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
         let mut positions = Spool::new(|position: &Position<String>| position.item_id.clone());

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use holdfast_planner::{Buffer, DEFAULT_MAX_WITHHELD, DEFAULT_RISK, Planner, RiskPolicy, Withheld};
 use holdfast_sdk::api::{BatchCommand, Problem, RowPolicy, UnitTotal, UnitTotals};
-use holdfast_sdk::model::{Refusal, Unit, VERSION_8};
+use holdfast_sdk::model::{Refusal, Unit};
 use holdfast_sdk::{Client, Error};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -14,7 +14,6 @@ use serde_json::json;
 use super::input::{Input, Purpose};
 use super::listing::Listing;
 use super::spool::Spool;
-use crate::cluster::model_version;
 use crate::export::Column;
 use crate::export::Kind::{Number, Text};
 use crate::output::amounts::in_unit;
@@ -161,21 +160,13 @@ impl SafetyStockOptions {
             (false, false) => Purpose::Suggest,
         };
         let mut reader = self.input.open(client, out, &self.listing, purpose).await?;
-        let (policy, mut warnings) = (self.policy(), Vec::new());
-        let can_rank = model_version::is_reached(client, VERSION_8).await?;
-        if !can_rank && self.rank_only {
-            return Err(Failure::Check(model_version::needed_by("--rank-only", VERSION_8)));
-        }
-        if !can_rank && !self.clear && policy.max_withheld < 1.0 {
-            warnings.push(model_version::needed_by("ranking stores by their buffers", VERSION_8));
-        }
+        let policy = self.policy();
         let mut totals = Totals::default();
         let mut plan = Spool::new(|row: &Planned| {
             (Reverse(row.rank), row.line.store_id.clone(), row.line.item_id.clone())
         });
         while let Some(mut history) = reader.next(out).await? {
             let planner = Planner::new(&mut history, clock::now());
-            let planner = if can_rank { planner } else { planner.without_ranking() };
             // The ranks of the best rows so far. Without a file, no row below them is listed.
             let mut best = BinaryHeap::new();
             for buffer in planner.safety_stock(policy).filter(|buffer| self.input.selects(buffer.store_id)) {
@@ -191,7 +182,7 @@ impl SafetyStockOptions {
         let Totals { raised, lowered, reranked, withheld, withheld_by_unit, available_by_unit } = totals;
         let (shares, rows) = (Shares::of(&withheld, &withheld_by_unit, &available_by_unit), withheld.of_rows);
         out.line(&shares.describe())?;
-        warnings.extend(shares.warning());
+        let warnings = Vec::from_iter(shares.warning());
         warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
 
         let line = |row: Result<Planned, Failure>| row.map(|row| row.line);

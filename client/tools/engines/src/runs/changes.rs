@@ -41,7 +41,7 @@ impl Settings {
     }
 }
 
-/// Makes the cluster keep what `command` replaces, as a change of `run`. That needs model version 9.
+/// Makes the cluster keep what `command` replaces, as a change of `run`.
 pub fn recorded(command: Command, run: Option<RunId>) -> BatchCommand {
     let command = command.with_tagged(|it| (it.run, it.undoable) = (run, run.is_some()));
     BatchCommand { command, idempotency_key: None }

@@ -60,7 +60,7 @@ impl<'a> OtherAgreements<'a> {
         let of_store = match known {
             Some(known) => known,
             None => {
-                let latest = self.latest_of(agreements::of_store(self.client, &row.0, None).await?);
+                let latest = self.latest_of(self.client.agreements_of_store(&row.0, None).await?);
                 *self.latest.borrow_mut().entry(row.0.clone()).or_insert(latest)
             }
         };
@@ -69,7 +69,7 @@ impl<'a> OtherAgreements<'a> {
         if !of_store.is_some_and(|at| is_across_merge || own.any(|it| replaces(at, it))) {
             return Ok(None);
         }
-        Ok(self.latest_of(agreements::of_store(self.client, &row.0, Some(&row.1)).await?))
+        Ok(self.latest_of(self.client.agreements_of_store(&row.0, Some(&row.1)).await?))
     }
 
     fn latest_of(&self, agreements: Vec<Agreement>) -> Option<UtcMillis> {

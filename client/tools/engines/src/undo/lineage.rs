@@ -71,7 +71,7 @@ impl Exclusions {
 }
 
 impl Source {
-    /// Whether the merge added the balance. Before model version 9, the ledger does not show that for a balance of 0.
+    /// Whether the merge added the balance. The records of a merge before model version 9 do not show that for a balance of 0.
     fn was_added(&self) -> Option<bool> {
         if self.on_hand == 0 {
             self.arrival.corrects.map(|_| !self.arrival.book_entry)

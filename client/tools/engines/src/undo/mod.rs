@@ -13,7 +13,7 @@ mod send;
 
 use std::collections::HashSet;
 
-use holdfast_sdk::model::{RunId, VERSION_8, VERSION_9};
+use holdfast_sdk::model::RunId;
 use holdfast_sdk::{Client, Error, TransferQuery};
 
 use self::plan::{RowOutcome, RowUndo};
@@ -23,7 +23,7 @@ use self::scan::RunScan;
 use self::send::Sender;
 pub(crate) use self::send::undone_by;
 use crate::cluster::known_items::Units;
-use crate::cluster::{model_version, transfers};
+use crate::cluster::transfers;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::progress::Progress;
 use crate::output::{Output, quantity};
@@ -49,14 +49,9 @@ impl UndoOptions {
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
         let (run, scope) = (self.run, client.identity().await?.stores);
-        if !model_version::is_reached(client, VERSION_8).await? {
-            return Err(Failure::Check(model_version::needed_by("undo", VERSION_8)));
-        }
         let extent = runs::extent(client, run).await?;
-        let agreements = runs::agreements::of_run(client, run).await?;
-        let has_version_9 = model_version::is_reached(client, VERSION_9).await?;
-        let mut restoration =
-            if has_version_9 { Restoration::read(client, run).await? } else { Restoration::default() };
+        let agreements = client.agreements_of_run(run).await?;
+        let mut restoration = Restoration::read(client, run).await?;
         if extent.is_none() && agreements.is_empty() && !restoration.exists {
             return Err(Failure::Check(format!(
                 "the cluster has no movements of {run}; check the ID, and that the import or stocktake booked anything"
@@ -104,14 +99,11 @@ impl UndoOptions {
                     progress.set(scan.records_read());
                 }
             }
-            let left = runs::agreements::of_run(client, run).await?;
+            let left = client.agreements_of_run(run).await?;
             agreed::withdraw(client, run, &left, self.dry_run, |row| report.record(&row)).await?;
             has_withdrawn |= restoration.exists && !self.dry_run;
             restoration.apply(client, run, self.dry_run, &mut report).await?;
             report.print(out)?;
-            if !has_version_9 {
-                out.note("below model version 9, an undo leaves settings and catalog entries as they are");
-            }
             if runs::extent(client, run).await? != extent {
                 let text = "the run is still booking movements; run this command again once it has ended";
                 return Err(Failure::Check(text.to_owned()));

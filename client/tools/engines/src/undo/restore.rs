@@ -6,13 +6,12 @@
 use std::collections::{BTreeMap, HashSet};
 
 use holdfast_sdk::api::{BatchCommand, NewStopSale, Problem, RecordedValues, RunChange};
-use holdfast_sdk::model::{CatalogItem, Command, ItemId, Reply, RunId, Unit, VERSION_10};
+use holdfast_sdk::model::{CatalogItem, Command, ItemId, Reply, RunId, Unit};
 use holdfast_sdk::{Client, Error};
 
 use super::fields::{CHANGED_SINCE, FieldHistory, describe_earlier_costs};
 use super::plan::{RowOutcome, RowUndo};
 use super::report::Report;
-use crate::cluster::model_version;
 use crate::output::failure::refusal_message;
 use crate::output::row_name::RowId;
 use crate::runs::changes::{self, Settings, entry_of, put, recorded, reduced, with_details};
@@ -77,7 +76,7 @@ async fn send(
 }
 
 impl Restoration {
-    /// Reads a run's changes. It needs model version 9.
+    /// Reads a run's changes.
     pub async fn read(client: &Client, run: RunId) -> Result<Self, Error> {
         let (changes, forgotten) = changes::read(client, run).await?;
         let mut found = Self { forgotten, exists: forgotten > 0 || !changes.is_empty(), ..Self::default() };
@@ -183,8 +182,6 @@ impl Restoration {
         report: &mut Report,
     ) -> Result<(), Error> {
         let mut plans = Vec::new();
-        let has_dated_costs =
-            !self.entries.is_empty() && model_version::is_reached(client, VERSION_10).await?;
         for (item, history) in &self.entries {
             let mut current = history.fields.current.clone();
             if history.is_gone {
@@ -202,7 +199,7 @@ impl Restoration {
                 };
             }
             current.tagged.stop_sale.clone_from(&target.tagged.stop_sale);
-            plans.push(EntryPlan { history, current, target, has_dated_costs });
+            plans.push(EntryPlan { history, current, target });
         }
         for part in plans.chunks_mut(BATCH) {
             send(client, &Vec::from_iter(part.iter_mut().map(|plan| plan.release_codes(undo))), dry_run)
@@ -233,7 +230,6 @@ struct EntryPlan<'a> {
     history: &'a EntryHistory,
     current: CatalogItem,
     target: CatalogItem,
-    has_dated_costs: bool,
 }
 
 impl EntryPlan<'_> {
@@ -253,7 +249,7 @@ impl EntryPlan<'_> {
 
     fn commands(&self, undo: Option<RunId>) -> Vec<BatchCommand> {
         let costs = self.target.tagged.costs();
-        let restores_costs = self.has_dated_costs && costs != self.current.tagged.costs();
+        let restores_costs = costs != self.current.tagged.costs();
         let mut restored = if self.deletes() { self.current.clone() } else { self.target.clone() };
         let mut commands = Vec::new();
         if restores_costs {

@@ -145,8 +145,6 @@ fn the_buffer_over_the_cap_only_ranks() {
         assert_eq!(milk.policy().ranking_buffer, (ranking > 0).then_some(ranking));
         assert_eq!(milk.reason().contains("only rank stores"), ranking > 0);
     }
-    let planner = planner.without_ranking();
-    assert!(planner.safety_stock(RiskPolicy { max_withheld: 0.0, ..UNCAPPED }).all(|row| !row.is_changed()));
 }
 
 #[test]

@@ -27,11 +27,11 @@ impl From<Shortage> for IfShort {
 /// The checks of a checkout or a payment.
 #[derive(Debug, Args)]
 pub struct GoodsChecks {
-    /// What to do if reserved goods are gone. By default, a checkout is refused and a payment is due for a refund. Needs model version 10
+    /// What to do if reserved goods are gone. By default, a checkout is refused and a payment is due for a refund
     #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
     if_short: Option<Shortage>,
     /// A line of the basket that was priced, whatever its store. Repeat for each line. With another basket, a checkout is refused and a
-    /// payment is due for a refund. Needs model version 10
+    /// payment is due for a refund
     #[arg(long, value_name = "ITEM=QTY", value_parser = expected_line)]
     expect: Vec<ExpectedLine>,
 }

@@ -56,7 +56,7 @@ impl MergeArgs {
         });
         body.if_version = self.if_version;
         let mut merged = client.merge_item(self.item.clone(), body).await;
-        // The refusal names only the first store. It stands as it is if the node has no preview.
+        // The refusal names only the first store. It stands as it is if the preview cannot be read.
         if let Err(Error::Refused(problem)) = &mut merged
             && problem.code == ErrorCode::MergeConflict
             && let Ok(preview) = client.merge_preview(&self.item, &self.into).await

@@ -80,11 +80,7 @@ impl Filter {
         limit: usize,
         wanted: impl Fn(&Summarized) -> bool,
     ) -> Result<Vec<Summarized>, Error> {
-        let labels = match client.scale_labels().await {
-            // An older node lacks the route, and tells only an administrator so.
-            Err(error) if error.problem().is_some_and(|it| matches!(it.status, 403 | 404)) => Vec::new(),
-            labels => labels?.rules,
-        };
+        let labels = client.scale_labels().await?.rules;
         replace_label(&mut self.item, &mut self.code, &labels);
         paging::collect(limit, async |after, _| {
             let page = client.dead_letter_details_page(self.store.as_ref(), after, PAGE_SIZE).await?;

@@ -60,7 +60,7 @@ pub enum DeadLetterCommand {
     },
     /// Delete dead letters permanently, without applying or delivering them
     ///
-    /// From model version 8, a deleted event is not booked even if its store sends it again.
+    /// A deleted event is not booked even if its store sends it again.
     ///
     /// With --all, says first how many of each store will be lost, and asks if it runs at a terminal.
     Delete {

@@ -7,14 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use futures_util::TryStreamExt;
-use holdfast_engines::cluster::{model_version, open_stocktakes};
+use holdfast_engines::cluster::open_stocktakes;
 use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
 use holdfast_sdk::model::{
     Command, DeadLetterId, ItemId, LetterAction, QtyCounts, Quantity, Refusal, StoreId, UNEXPLAINED_STOCK,
-    VERSION_8,
 };
 use holdfast_sdk::{Client, Error};
 use holdfast_service::events::{self, Destination, EventStatus, Openings, Quantities, reused};
@@ -171,9 +170,7 @@ impl SettleArgs {
         if known.is_none() || code.is_some() || self.untrack {
             let version = known.as_ref().map_or(Some(0), |known| known.version);
             let mut entry = known.map_or_else(CatalogEntry::new, CatalogEntry::from);
-            if model_version::is_reached(client, VERSION_8).await? {
-                entry.if_version = version;
-            }
+            entry.if_version = version;
             if let Some(code) = code {
                 let mut code = ItemCode::new(code.clone());
                 code.qty = self.qty;

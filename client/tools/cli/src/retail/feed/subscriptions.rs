@@ -122,8 +122,6 @@ struct Delivery {
     delivered_seq: Option<u64>,
     failures: u32,
     last_error: Option<String>,
-    /// Older sync services never disable a subscription.
-    #[serde(default)]
     disabled: bool,
 }
 

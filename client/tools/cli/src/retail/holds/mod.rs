@@ -63,7 +63,7 @@ pub struct Confirm {
     /// Take the units even if they are blocked
     #[arg(long)]
     force: bool,
-    /// What to do if reserved goods are gone. Defaults to accept, and refuse needs model version 10
+    /// What to do if reserved goods are gone. Defaults to accept
     #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
     if_short: Option<Shortage>,
     #[command(flatten)]

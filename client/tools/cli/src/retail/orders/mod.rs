@@ -84,7 +84,7 @@ pub enum OrderCommand {
     Commit {
         /// Order ID
         order: OrderId,
-        /// What to do if reserved goods are gone. Defaults to refuse. Needs model version 10
+        /// What to do if reserved goods are gone. Defaults to refuse
         #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
         if_short: Option<Shortage>,
         /// Apply the change only if the order still has this hold, which means that it has not been moved

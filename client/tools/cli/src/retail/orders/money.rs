@@ -39,7 +39,7 @@ pub struct PayArgs {
     #[arg(long)]
     hold: Option<HoldId>,
     /// Let the reports of this payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    /// amount. Needs model version 10
+    /// amount
     #[arg(long)]
     merge: bool,
     #[command(flatten)]
@@ -68,7 +68,7 @@ pub struct RequestRefundArgs {
     /// Reason to record in the ledger
     #[arg(long)]
     reason: Option<Reason>,
-    /// Record a refund that the payment provider has already paid, so that it is never due. Needs model version 10
+    /// Record a refund that the payment provider has already paid, so that it is never due
     #[arg(long)]
     paid: bool,
     #[command(flatten)]

@@ -130,7 +130,7 @@ fn text(report: &Report) -> String {
         let line = |loss: &ReportLoss| {
             vec![
                 loss.reason.clone(),
-                lost(loss.units, &loss.valued),
+                amounts::by_unit(&loss.valued.lost_by_unit),
                 amounts::values(&loss.valued.lost_value),
             ]
         };
@@ -169,11 +169,6 @@ fn text(report: &Report) -> String {
     parts.join("\n\n")
 }
 
-/// Writes losses by unit. An older release has only their sum.
-fn lost(sum: i64, valued: &ValuedLosses) -> String {
-    if valued.lost_by_unit.is_empty() { sum.to_string() } else { amounts::by_unit(&valued.lost_by_unit) }
-}
-
 fn figures_table(title: &str, lines: &[Figures<'_>], shows_found: bool) -> String {
     let share = |part: i64, whole: i64, scale: f64| (whole > 0).then(|| scale * part as f64 / whole as f64);
     let broken_rate = |figures: &ReportFigures| share(figures.broken, figures.kept + figures.broken, 1000.0);
@@ -187,7 +182,7 @@ fn figures_table(title: &str, lines: &[Figures<'_>], shows_found: bool) -> Strin
             figures.moved.to_string(),
             figures.counts.to_string(),
             with_bar(share(figures.exact_counts, figures.counts, 100.0), 100.0, 0),
-            lost(figures.lost_units, valued),
+            amounts::by_unit(&valued.lost_by_unit),
             amounts::values(&valued.lost_value),
             or_blank(shows_found.then_some(figures.found_units)),
         ]

@@ -6,7 +6,7 @@ use holdfast_engines::clock;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
 use holdfast_sdk::api::{
-    Adjustment, Count, ErrorCode, NewReceipt, NewSale, NewSku, OffSale, Row, RowDetails, RowPolicy, time,
+    Adjustment, Count, NewReceipt, NewSale, NewSku, OffSale, Row, RowDetails, RowPolicy, time,
 };
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, Error, RowQuery};
@@ -339,15 +339,7 @@ async fn list(
     })
 }
 
-/// Reads what a table of rows flags as off sale. An older release has nothing.
+/// Reads what a table of rows flags as off sale.
 async fn off_sale(client: &Client, out: &Output) -> Result<Option<OffSale>, Error> {
-    if out.is_json() {
-        return Ok(None);
-    }
-    match client.off_sale().await {
-        Err(error) if matches!(error.code(), Some(ErrorCode::UnknownRoute | ErrorCode::Forbidden)) => {
-            Ok(None)
-        }
-        found => found.map(Some),
-    }
+    if out.is_json() { Ok(None) } else { client.off_sale().await.map(Some) }
 }

@@ -143,7 +143,7 @@ pub enum TransferCommand {
         reason: Reason,
         #[command(flatten)]
         guard: IfVersion,
-        /// When the units were found to be missing, in RFC 3339 format. It dates the loss from model version 10 on
+        /// When the units were found to be missing, in RFC 3339 format. It dates the loss
         #[arg(long, value_name = "TIME", value_parser = past_time)]
         occurred_at: Option<Timestamp>,
     },

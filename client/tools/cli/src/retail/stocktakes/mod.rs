@@ -76,7 +76,7 @@ pub struct OpenArgs {
     /// A label, such as the aisle
     #[arg(long)]
     reference: Option<Reference>,
-    /// Hide the book figures from those who count on a page. Needs model version 10
+    /// Hide the book figures from those who count on a page
     #[arg(long)]
     blind: bool,
     /// Stocktake ID, generated if omitted. Reuse it to retry safely

@@ -219,9 +219,8 @@ impl Removal {
         groups.retain(|group| group.store_ids.contains(&store));
         let found: Vec<_> = client.subscriptions(Some(&store), false).try_collect().await?;
         let subscriptions = found.iter().map(|one| parsed(&one.subscription_id)).collect::<Result<_, _>>()?;
-        let status = status::if_supported(client, &store).await?;
-        let is_monitored = status.as_ref().is_some_and(|status| status.monitored);
-        let has_record = status.is_some_and(|status| status.trading_state.is_some());
+        let status = client.store_status(&store).await?;
+        let (is_monitored, has_record) = (status.monitored, status.trading_state.is_some());
         Ok(Self { store, rows, groups, subscriptions, is_monitored, has_record })
     }
 
@@ -455,7 +454,7 @@ async fn open_work(client: &Client, store: &StoreId) -> Result<Vec<String>, Erro
 
 /// The names of the API keys that are scoped to the store, as far as the caller may list them.
 async fn keys_of(client: &Client, store: &StoreId) -> Result<Vec<String>, Error> {
-    let keys = match client.api_keys().await {
+    let keys = match client.keys().await {
         Err(error) if matches!(error.code(), Some(ErrorCode::SecurityOff | ErrorCode::Forbidden)) => {
             Vec::new()
         }

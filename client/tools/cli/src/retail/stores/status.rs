@@ -5,11 +5,11 @@ use std::time::Duration;
 use clap::Args;
 use comfy_table::Table;
 use holdfast_engines::output::Output;
-use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::{or_blank, sparse_table};
-use holdfast_sdk::api::{ErrorCode, StoreStatus};
+use holdfast_sdk::Client;
+use holdfast_sdk::api::StoreStatus;
 use holdfast_sdk::model::{StoreId, TradingState};
-use holdfast_sdk::{Client, Error};
 
 use super::{record, tills};
 
@@ -26,9 +26,9 @@ pub struct StatusArgs {
 impl StatusArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         if let Some(store) = &self.store {
-            return print_details(out, &client.store_status(store).await.map_err(explain)?);
+            return print_details(out, &client.store_status(store).await?);
         }
-        let stores = client.store_statuses(self.silent).await.map_err(explain)?;
+        let stores = client.store_statuses(self.silent).await?;
         out.print(stores.as_slice(), table)?;
         let silent = stores.iter().filter(|store| store.silent).count();
         out.line(&match (self.silent, stores.len()) {
@@ -42,7 +42,7 @@ impl StatusArgs {
 
 /// Stops monitoring a store. It reads the status first, so that a mistyped id does not look like a success.
 pub async fn unmonitor(client: &Client, out: &Output, store: &StoreId) -> CliResult {
-    let mut status = client.store_status(store).await.map_err(explain)?;
+    let mut status = client.store_status(store).await?;
     let text = if status.monitored {
         status = client.stop_monitoring(store).await?;
         format!("{store} is no longer monitored. Its next heartbeat resumes monitoring.")
@@ -51,26 +51,6 @@ pub async fn unmonitor(client: &Client, out: &Output, store: &StoreId) -> CliRes
         format!("{store} was not monitored, so nothing was changed.")
     };
     if out.is_json() { out.json(&status) } else { out.line(&text) }
-}
-
-/// Returns a store's status, or `None` from a release without heartbeats.
-pub async fn if_supported(client: &Client, store: &StoreId) -> Result<Option<StoreStatus>, Error> {
-    match client.store_status(store).await {
-        Err(error) if lacks_heartbeats(&error) => Ok(None),
-        status => status.map(Some),
-    }
-}
-
-fn lacks_heartbeats(error: &Error) -> bool {
-    error.code() == Some(ErrorCode::UnknownRoute)
-}
-
-fn explain(error: Error) -> Failure {
-    if lacks_heartbeats(&error) {
-        Failure::Check("the node runs a release that does not monitor stores; upgrade the cluster".to_owned())
-    } else {
-        error.into()
-    }
 }
 
 fn print_details(out: &Output, status: &StoreStatus) -> CliResult {

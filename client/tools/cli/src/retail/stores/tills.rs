@@ -16,7 +16,9 @@ const MAX_NAMED_STORES: usize = 20;
 pub async fn pause(client: &Client, out: &Output, store: &StoreId) -> CliResult {
     let status = client.change_write_back(store, WriteBackChange::new(true)).await?;
     if status.agent.is_none() {
-        out.note("warning: the store's agent is older than release 0.5, and ignores the pause; set shadow = true there");
+        out.note(
+            "warning: no agent has reported its write-back in this store, so the pause may have no effect",
+        );
     } else if status.silent {
         out.note("warning: the store is silent, so its agent may keep writing until its link is back");
     }

@@ -144,7 +144,7 @@ impl Writer<'_> {
         });
         let name = match written.await {
             Ok(head) => HistoryName::new(&head).map(|name| name.to_string()).unwrap_or_default(),
-            // The records are trimmed or of another cluster, or the node is of a release that cannot do this.
+            // The records are trimmed or of another cluster.
             Err(Failure::Sdk(Error::Refused(_))) => {
                 open.push(gap);
                 return Ok(false);

@@ -7,7 +7,6 @@ use std::time::Instant;
 use bytes::{Bytes, BytesMut};
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::VERSION_9;
 use holdfast_sdk::{Client, Download, Error};
 use serde_json::json;
 
@@ -22,7 +21,6 @@ use crate::backup::format::names::{BackupName, chains};
 use crate::backup::storage::repository::{Repository, now};
 use crate::backup::storage::upload::WriteError;
 use crate::backup::{chunks, confirm, nodes, report_event};
-use crate::cluster::model_version;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
@@ -114,10 +112,7 @@ impl Writer<'_> {
 
     /// Starts a chain. `previous` is the full backup before it.
     async fn write_full(&self, number: u64, previous: Option<&BackupName>) -> CliResult {
-        // A release that can run an older model version cannot read history files. A self-contained backup is always valid.
-        let shares_history = !self.schedule.self_contained
-            && model_version::is_reached(self.client, VERSION_9).await.unwrap_or(false);
-        if !shares_history {
+        if self.schedule.self_contained {
             return self.write(number, Content::Full).await.map(drop);
         }
         let base = self.intact_history(previous).await?;

@@ -12,7 +12,7 @@ use std::collections::HashSet;
 
 use holdfast_files::message::codes;
 use holdfast_sdk::api::{NewStopSale, Problem};
-use holdfast_sdk::model::{CatalogItem, ItemId, RunId, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8};
+use holdfast_sdk::model::{CatalogItem, ItemId, RunId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
 pub use self::conversion::Conversion;
@@ -21,20 +21,15 @@ pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
 pub use self::units::introduce_units;
 use super::table::StockTable;
-use crate::cluster::model_version;
 use crate::output::Output;
 use crate::output::failure::refusal_message;
 use crate::runs::BATCH;
 use crate::runs::changes::{put, recorded, with_details};
 
-/// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
-/// which cannot be undone.
+/// Returns why this client must leave the catalog alone, if it must.
 pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
-    if client.identity().await?.stores.is_some() {
-        return Ok(Some("the catalog is shared by all stores, and this key is limited to some".to_owned()));
-    }
-    let is_reached = model_version::is_reached(client, SHOP_FLOOR_VERSION).await?;
-    Ok((!is_reached).then(|| model_version::needed_by("the catalog", SHOP_FLOOR_VERSION)))
+    let is_limited = client.identity().await?.stores.is_some();
+    Ok(is_limited.then(|| "the catalog is shared by all stores, and this key is limited to some".to_owned()))
 }
 
 /// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards. With a `run`, an
@@ -51,9 +46,8 @@ pub async fn apply(
     let current = CurrentCatalog::fetch(client, &file).await?;
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
     // An entry that somebody changes during the import is reported, and not overwritten.
-    let is_conditional = !changes.is_empty() && model_version::is_reached(client, VERSION_8).await?;
     let put = |before: Option<&CatalogItem>, after: &CatalogItem, cost_from: Option<UtcMillis>| {
-        let mut command = put(before, after, is_correction, is_conditional);
+        let mut command = put(before, after, is_correction, true);
         if cost_from.is_some() {
             command =
                 with_details(command, |it| (it.cost, it.cost_from) = (Some(after.tagged.cost), cost_from));

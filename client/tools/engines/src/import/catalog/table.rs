@@ -112,17 +112,13 @@ impl CatalogTable {
         }));
     }
 
-    /// Whether any entry has a value that needs model version 9.
+    /// Whether any entry has a category, a supplier, attributes, a cost or a stop-sale.
     pub fn has_details(&self) -> bool {
         self.entries.iter().any(|(_, entry)| entry.details.is_some())
     }
 
     pub fn has_stop_sales(&self) -> bool {
         self.entries.iter().any(|(_, entry)| stop_reason(entry).is_some())
-    }
-
-    pub fn remove_details(&mut self) {
-        self.retain(|entry| entry.details.take().is_none() || *entry != CatalogLine::new(entry.item.clone()));
     }
 
     /// Adds its size and colour to each name that several items have.
@@ -138,8 +134,8 @@ impl CatalogTable {
         }
     }
 
-    pub fn retain(&mut self, mut keeps: impl FnMut(&mut CatalogLine) -> bool) {
-        self.entries.retain_mut(|(_, entry)| keeps(entry));
+    pub fn retain(&mut self, mut keeps: impl FnMut(&CatalogLine) -> bool) {
+        self.entries.retain(|(_, entry)| keeps(entry));
         self.positions =
             self.entries.iter().enumerate().map(|(position, (_, it))| (it.item.clone(), position)).collect();
     }

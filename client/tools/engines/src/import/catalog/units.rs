@@ -6,10 +6,9 @@ use futures_util::TryStreamExt;
 use holdfast_files::columns::{CatalogLine, StockReader};
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{ItemId, UtcMillis, VERSION_8};
+use holdfast_sdk::model::{ItemId, UtcMillis};
 
 use super::{CatalogTable, Conversion, obstacle};
-use crate::cluster::model_version;
 use crate::output::failure::Failure;
 use crate::output::quantity;
 
@@ -33,12 +32,7 @@ pub async fn introduce_units(
     if needed.is_empty() {
         return Ok((conversions, warnings));
     }
-    let obstacle = if model_version::is_reached(client, VERSION_8).await? {
-        obstacle(client).await?
-    } else {
-        Some(model_version::needed_by("a unit", VERSION_8))
-    };
-    match (obstacle, adopt_at) {
+    match (obstacle(client).await?, adopt_at) {
         (Some(reason), Some(_)) => {
             return Err(Failure::Check(format!("--adopt-units cannot be applied: {reason}")));
         }

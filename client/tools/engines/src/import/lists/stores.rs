@@ -6,14 +6,14 @@ use holdfast_files::columns::{ListArgs, StoreLine, read_stores, similarity_key};
 use holdfast_files::message::{codes, quoted};
 use holdfast_sdk::api::time::{self, rfc3339};
 use holdfast_sdk::api::{StoreChange, StoreEntry};
-use holdfast_sdk::model::{ItemName, StoreId, TradingState, VERSION_9};
+use holdfast_sdk::model::{ItemName, StoreId, TradingState};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
 use super::report::{ListOptions, ListReport};
-use crate::cluster::{members, model_version};
+use crate::cluster::members;
 use crate::output::Output;
-use crate::output::failure::{CliResult, Failure, refusal_message};
+use crate::output::failure::{CliResult, refusal_message};
 use crate::{Task, clock};
 
 /// The options of an import of stores.
@@ -33,9 +33,6 @@ impl StoreImport {
     }
 
     async fn execute(self, client: &Client, out: &Output) -> CliResult {
-        if !model_version::is_reached(client, VERSION_9).await? {
-            return Err(Failure::Check(model_version::needed_by("a store's record", VERSION_9)));
-        }
         let directory = client.store_directory().await?;
         let list = read_stores(&self.list.file, &self.reading, &members::epoch(client).await?, &directory)?;
         let current: HashMap<&StoreId, &StoreEntry> = directory.iter().map(|it| (&it.store_id, it)).collect();

@@ -13,7 +13,7 @@ use holdfast_files::message::{Message, codes, listed};
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem};
 use holdfast_sdk::model::{
-    Command, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId, VERSION_9,
+    Command, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId,
 };
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
@@ -23,7 +23,7 @@ use uuid::Builder;
 use super::booked_lines::{self, Booking};
 use super::report::{Line, ListOptions, ListReport};
 use crate::Task;
-use crate::cluster::{known_items, known_stores, model_version};
+use crate::cluster::{known_items, known_stores};
 use crate::import::commands::create;
 use crate::output::failure::{CliResult, Failure, refusal_message};
 use crate::output::{Output, amounts};
@@ -54,9 +54,6 @@ impl TransferImport {
                 "requests and expected deliveries move no goods; pass --occurred-at when you ship or receive them"
                     .to_owned(),
             ));
-        }
-        if kind == TransferKind::Requests && !model_version::is_reached(client, VERSION_9).await? {
-            return Err(Failure::Check(model_version::needed_by("a requested transfer", VERSION_9)));
         }
         let mut known = known_items::fetch(client, None).await?;
         let list = read_transfers(&self.list.file, &self.reading, &mut known)?;

@@ -70,7 +70,7 @@ pub async fn agreed_later(
     }
     for (store, positions) in by_store {
         let mut items = HashSet::new();
-        for agreement in crate::runs::agreements::of_store(client, store, None).await? {
+        for agreement in client.agreements_of_store(store, None).await? {
             if agreement.occurred_at.get() > as_of && agreement.rows > 0 {
                 let mut pages =
                     std::pin::pin!(crate::runs::agreements::rows(client, agreement.run_id, store));

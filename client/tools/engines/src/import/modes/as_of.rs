@@ -54,8 +54,7 @@ pub async fn resolve(
         Failure::Usage(format!("{error}; pass the time of the export as --as-of, with its real offset"))
     })?;
     if let Ok(wait_ms) = u64::try_from(time.0 - now.0) {
-        // Below model version 9, a negative balance is booked a millisecond after the count, which must have passed too.
-        tokio::time::sleep(Duration::from_millis(wait_ms + 1)).await;
+        tokio::time::sleep(Duration::from_millis(wait_ms)).await;
     }
     Ok(time)
 }

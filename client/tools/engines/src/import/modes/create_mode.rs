@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use holdfast_files::message::codes;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{Occurred, Refusal};
+use holdfast_sdk::model::Refusal;
 
 use crate::import::commands;
 use crate::import::current::CurrentRows;
@@ -30,11 +30,8 @@ pub async fn apply(
             let first = batch.len();
             match current.get(position) {
                 Some(existing) if vacant.contains(&position) => {
-                    batch.extend(commands::reopen(row, label).chain(commands::settings(
-                        row,
-                        existing.state,
-                        label,
-                    )));
+                    batch.push(commands::opening(row));
+                    batch.extend(commands::settings(row, existing.state, label));
                 }
                 Some(existing) => {
                     tally.record(row, Some(existing.state), existing.state);
@@ -42,7 +39,7 @@ pub async fn apply(
                 }
                 None => {
                     batch.push(commands::create(&row.store, &row.item, row.on_hand.max(0).unsigned_abs()));
-                    batch.extend(commands::negative_opening(row, label));
+                    batch.extend((row.on_hand < 0).then(|| commands::opening(row)));
                     batch.extend(commands::settings(row, RowState::default(), label));
                 }
             }
@@ -55,15 +52,6 @@ pub async fn apply(
         for (position, range) in sent {
             let (row, replies) = (&rows[position], &replies[range]);
             match commands::state_after(RowState::default(), replies) {
-                // The sale's key is left over from an import of this row that has since been removed.
-                Ok(after) if row.on_hand < 0 && replies[1].replayed && !replies[0].replayed => {
-                    let sale = commands::negative_balance(row, row.on_hand, Occurred::Unstated);
-                    let replies = client.batch(label.on(sale)).await?;
-                    match commands::state_after(after, &replies) {
-                        Ok(after) => tally.record(row, None, after),
-                        Err(refusal) => tally.refuse(position, refusal),
-                    }
-                }
                 Ok(after) => tally.record(row, current.get(position).map(|it| it.state), after),
                 // The row has been created since the snapshot.
                 Err(Refusal::SkuExists { .. }) => {

@@ -185,8 +185,8 @@ async fn read_row(
     Ok(if counted.is_some() { Since { is_superseded: true, ..Since::default() } } else { since })
 }
 
-/// Returns whether `counted` is the correction that the cluster books after a change which an earlier count includes. A node of an
-/// older release does not mark it.
+/// Returns whether `counted` is the correction that the cluster books after a change which an earlier count includes. The ledger
+/// records of early releases lack the mark.
 fn cancels(counted: &Movement, previous: &Movement) -> bool {
     counted.already_counted
         || counted.occurred_at.is_none()

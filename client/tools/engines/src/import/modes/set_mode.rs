@@ -1,14 +1,12 @@
 //! `import --mode set`: applies a file's quantities as counts that occurred at one time.
 //!
-//! Every step sets an absolute value, so the run can be repeated, and its counts need neither event IDs nor idempotency keys. Below
-//! model version 9 a count cannot be negative: such a quantity is a count of 0, followed a millisecond later by a sale of the rest,
-//! less what the ledger shows as already booked.
+//! Every step sets an absolute value, so the run can be repeated, and its counts need neither event IDs nor idempotency keys.
 
 use std::collections::HashMap;
 use std::ops::Range;
 
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::{Occurred, Outcome, Reply, UtcMillis};
+use holdfast_sdk::model::{Outcome, Reply, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
 use super::agreeing;
@@ -86,17 +84,17 @@ impl SetRun<'_> {
     /// The quantity of a row's count.
     fn counted(&self, position: usize) -> i64 {
         let on_hand = self.rows[position].on_hand;
-        // An import from before model version 9 may have booked a sale after the count's time.
+        // The ledger may have a sale by which an early release imported a negative balance, after the count's time.
         let booked = self.history.get(&position).map_or(0, |since| since.negative_balance);
-        if self.label.has_version_9 { on_hand.saturating_sub(booked) } else { on_hand.max(0) }
+        on_hand.saturating_sub(booked)
     }
 
     /// Records those of the rows that agree with the records, and returns the positions of the others.
     async fn record_agreeing(&self, positions: Range<usize>, tally: &mut Tally) -> Result<Vec<usize>, Error> {
         let has_quantity = |position: &usize| self.rows[*position].has_quantity;
-        let Some(run) = self.label.id.filter(|_| self.label.has_version_9 && self.label.book_entry) else {
+        if !self.label.book_entry {
             return Ok(positions.filter(has_quantity).collect());
-        };
+        }
         // A change of settings writes a movement anyway, and an exported row has a time of its own.
         let is_plain = |&position: &usize| {
             let row = &self.rows[position];
@@ -117,7 +115,7 @@ impl SetRun<'_> {
         };
         agreeing::record(
             self.client,
-            (run, self.as_of),
+            (self.label.id, self.as_of),
             self.rows,
             positions.clone().filter(is_plain),
             on_agreed,
@@ -161,7 +159,7 @@ impl SetRun<'_> {
         Ok(self.client.batch_repeatable(&self.label.on(batch)).await?.split_off(creations))
     }
 
-    /// Books the negative balances and settings of the rows whose counts were accepted, and records the results.
+    /// Writes the settings of the rows whose counts were accepted, and records the results.
     async fn finish_rows(&self, positions: &[usize], counts: &[Reply], tally: &mut Tally) -> CliResult {
         let (mut batch, mut counted) = (Vec::new(), Vec::with_capacity(counts.len()));
         for (&position, reply) in positions.iter().zip(counts) {
@@ -179,12 +177,7 @@ impl SetRun<'_> {
                 on_hand: state.on_hand - (view.counted - existing.counted),
                 ..state
             });
-            let (first, since) = (batch.len(), self.history.get(&position).copied().unwrap_or_default());
-            if !since.is_superseded && !self.label.has_version_9 {
-                let occurred = Occurred::At(UtcMillis(row.time(self.as_of).0 + 1));
-                let delta = row.on_hand.min(0).saturating_sub(since.negative_balance);
-                batch.extend(commands::negative_balance(row, delta, occurred));
-            }
+            let first = batch.len();
             batch.extend(commands::settings(row, state, self.label));
             counted.push((position, before, state, first..batch.len()));
         }

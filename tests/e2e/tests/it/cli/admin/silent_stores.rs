@@ -1,9 +1,6 @@
 //! Silent stores and duplicate agents in the `holdfast` command. The tests post heartbeats to a node, without an agent.
 
-use holdfast_kit::Cli;
-use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::requests::{report, silence};
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use serde_json::json;
 
 use crate::cli::support::{Shell, text_of};
@@ -47,17 +44,6 @@ async fn removing_a_store_stops_monitoring_it() {
         assert_eq!(shell.json(&format!("store remove {store} --yes")).await["unmonitored"], true);
     }
     assert_eq!(shell.listed("store status", "storeId").await, ["other"]);
-}
-
-#[tokio::test]
-async fn the_store_commands_work_before_the_model_version_is_raised() {
-    let (fixture, cluster) = upgraded_cluster().await;
-    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-    cli.json(&["sku", "create", "MISTAKE/A", "0"]).await;
-    assert_eq!(cli.json(&["store", "status"]).await, json!([]));
-    assert!(cli.text(&["store", "unmonitor", "MISTAKE"]).await.contains("was not monitored"));
-    let losses = cli.text(&["store", "remove", "MISTAKE", "--dry-run"]).await;
-    assert!(losses.contains("1 rows") && !losses.contains("monitored"), "{losses}");
 }
 
 #[tokio::test]

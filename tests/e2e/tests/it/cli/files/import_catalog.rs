@@ -1,6 +1,5 @@
 //! `holdfast import` and `holdfast export` with names, barcodes and kits.
 
-use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use serde_json::{Value, json};
 
 use crate::cli::files::import_export::{Fixture, totals};
@@ -145,22 +144,4 @@ async fn a_store_scoped_key_imports_only_stock() {
     let text = output(import.env("HOLDFAST_API_KEY", key["secret"].as_str().unwrap()), 0).await;
     assert!(text.contains("this key is limited"), "{text}");
     assert_eq!((shop.on_hand("A").await, catalog(&shop).await.len()), (48, 0));
-}
-
-#[tokio::test]
-async fn an_import_does_not_raise_the_model_version_for_the_catalog() {
-    let (_data, cluster) = upgraded_cluster().await;
-    let shop = Fixture::of(cluster);
-    let version = async || shop.http.get("/cluster").await.expect(200).body["modelVersion"].clone();
-    let before = version().await;
-    shop.write("stock.csv", &NAMED_STOCK.replace("S1", "U1"));
-    let report = shop.json("import stock.csv", 0).await;
-    assert_eq!(report["created"], 1);
-    assert!(report["catalog"]["notImported"].as_str().unwrap().contains("raise-model-version"), "{report}");
-    shop.run("import stock.csv --catalog-only", 1).await;
-    shop.write("more.csv", "Store,SKU,Qty,Category\nU1,NEW,1,Dairy\n");
-    assert!(shop.run("import more.csv", 0).await.1.contains("costs were left out"));
-    shop.write("more.csv", "Store,SKU,Qty,Stop sale\nU1,RECALLED,1,yes\n");
-    assert!(shop.run("import more.csv", 1).await.1.contains("nothing was changed"));
-    assert_eq!(version().await, before);
 }

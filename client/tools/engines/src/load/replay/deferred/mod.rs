@@ -61,7 +61,6 @@ pub async fn run(
     let opening = network.opening(&purchases, args.share, args.seed);
     let order_client =
         args.orders.as_ref().map_or_else(|| Ok(client.clone()), |address| client.of([address]))?;
-    // The groups come first: a cluster that cannot run this mode refuses them, and is then left without the rows.
     for (group, stores) in network.groups() {
         client.set_group(group, &stores).await?;
     }

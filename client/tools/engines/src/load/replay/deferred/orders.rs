@@ -27,7 +27,7 @@ pub struct PlacedOrder {
     id: OrderId,
     /// The hold that the order was placed with, which its payment names.
     hold: HoldId,
-    /// The version in the latest response, from model version 8 on. Every write that is based on the units below names it.
+    /// The version in the latest response. Every write that is based on the units below names it.
     version: Option<u64>,
     /// The units that are neither fulfilled nor cancelled.
     pub open: Units,
