@@ -8,13 +8,14 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use console::Term;
 use holdfast_engines::cluster::members::check_access;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::Client;
 
 use self::sample::ClusterSample;
-use self::screen::{Renderer, Size};
+use self::screen::{DEFAULT_SIZE, Renderer};
 use crate::duration;
 
 /// Switches to the terminal's alternate screen and hides the cursor.
@@ -51,7 +52,7 @@ impl Top {
             if out.is_json() {
                 return out.json(&seen.value());
             }
-            let look = Renderer { size: Size::default(), has_colours: false, rate: None };
+            let look = Renderer { size: DEFAULT_SIZE, has_colours: false, rate: None };
             return out.raw(look.text(&seen).as_bytes());
         }
         out.raw(ENTER_SCREEN.as_bytes())?;
@@ -75,8 +76,10 @@ impl Top {
                 _ => None,
             };
             last = seen.seq().map(|seq| (seq, now)).or(last);
-            let look = Renderer { size: Size::of_terminal(), has_colours, rate };
-            if !out.stream(format!("\u{1b}[H{}\u{1b}[J", look.text(&seen)))? {
+            let size = Term::stdout().size_checked().unwrap_or(DEFAULT_SIZE);
+            // The frame overwrites the previous one, and erases what is left of each line and of the screen.
+            let frame = Renderer { size, has_colours, rate }.text(&seen).replace('\n', "\u{1b}[K\n");
+            if !out.stream(format!("\u{1b}[H{frame}\u{1b}[J"))? {
                 return Ok(());
             }
             tokio::time::sleep(self.interval).await;
