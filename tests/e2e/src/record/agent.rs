@@ -94,7 +94,7 @@ pub(super) async fn record(bin: &Path, out: &Path) {
 
 /// Creates one row for each way in which events arrive, and the sources.
 async fn open_store(node: &Http, dir: &Path) {
-    History::new(node.clone()).await.widen_windows().await;
+    History::new(node.clone()).widen_windows().await;
     for item in ["TILL", "COUNTED", "CSV", "JSONL", "NAMED", "POS", "JOURNAL"] {
         node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": item, "available": 1000}))
             .await

@@ -4,67 +4,52 @@ use std::path::Path;
 
 use holdfast_kit::compat::agent;
 use holdfast_kit::compat::fixture::{
-    BACKUP_CHAINS, SNAPSHOT_STORE, TAIL_STORE, compact_log, prepare_agent, read_all, retry, wait_for_view,
+    IDENTITY, SNAPSHOT_STORE, TAIL_STORE, compact_log, prepare_agent, read_all, retry, wait_for_view,
 };
 use holdfast_kit::{ADMIN_KEY, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
 
+use super::backups::Backups;
 use super::history::History;
 use super::recording::Recording;
-use super::schedule;
 
-/// Records the main fixture, and returns the model version with which the release starts a cluster.
-pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
+/// Records the main fixture.
+pub(super) async fn record(bin: &Path, out: &Path) {
     let mut recording = Recording::start(bin).await;
     let node = recording.node.clone();
-    let mut history = History::new(node.clone()).await;
+    let mut history = History::new(node.clone());
     history.widen_windows().await;
-    if history.has_archive() {
-        history.archive_first_records().await;
-    }
+    history.archive_first_records().await;
 
     // The sync service stops before the first subscription exists, so it never posts to a webhook.
     let mut sync = recording.start_sync().await;
     history.trade(SNAPSHOT_STORE).await;
-    if history.has_version_9() {
-        history.import_settings(&recording.cli, recording.dir()).await;
-    }
+    history.import_settings(&recording.cli, recording.dir()).await;
     let mut events = History::store_events();
-    if history.has_shop_floor() {
-        events.as_array_mut().expect("a list of events").extend(history.document_events().await);
-    }
+    events.as_array_mut().expect("a list of events").extend(history.document_events().await);
     let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node, events).await;
     assert_eq!(sync.stop().await, 0);
     history.administer(2).await;
     compact_log(&node).await;
     let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
-    recording.cli.json(&["backup", "full.backup"]).await;
-    let mut scheduled = Vec::new();
-    if history.has_version_9() {
-        scheduled.push(vec![schedule::take_full(&recording).await]);
+    let (mut plain, mut encrypted) = (Backups::plain(), Backups::encrypted(&recording));
+    for backups in [&mut plain, &mut encrypted] {
+        backups.take_full(&recording, "full.backup").await;
     }
 
-    if history.has_archive() {
-        history.archive_again().await;
-    }
-    if recording.authenticated {
-        history.api_keys().await;
-    }
+    history.archive_again().await;
+    history.api_keys().await;
     history.trade(TAIL_STORE).await;
-    if history.has_version_9() {
-        history.import_settings(&recording.cli, recording.dir()).await;
-    }
-    if history.has_shop_floor() {
-        report_through_an_agent(&recording, history.document_events().await).await;
-    }
+    history.import_settings(&recording.cli, recording.dir()).await;
+    report_through_an_agent(&recording, history.document_events().await).await;
     history.administer(3).await;
     history.read_ledger_from(3);
-    if history.has_version_9() {
-        history.require_known_stores().await;
-        scheduled[0].push(schedule::take_incremental(&recording).await);
+    history.require_known_stores().await;
+    history.turn_receipt_notices_off().await;
+    for backups in [&mut plain, &mut encrypted] {
+        backups.take_incremental(&recording).await;
     }
-    recording.cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
     let status = node.get("/cluster").await.expect(200).body;
     assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
     let mut expected = json!({
@@ -74,32 +59,28 @@ pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
         "audit": node.get("/audit").await.expect(200).body,
         "contents": read_all(&node, &history.reads).await,
         "view": view,
+        "archive": history.archive_bounds().await,
     });
-    if history.has_archive() {
-        expected["archive"] = history.archive_bounds().await;
-    }
     recording.kill_and_keep_node().await;
 
     recording.restart_node().await;
     compact_log(&node).await;
-    recording.cli.json(&["backup", "final.backup"]).await;
-    let mut backups = Vec::new();
-    for chain in BACKUP_CHAINS {
-        backups.push(recording.cli.json(&[&["backup", "verify"], chain].concat()).await);
+    for backups in [&mut plain, &mut encrypted] {
+        backups.take_full(&recording, "final.backup").await;
     }
-    expected["backups"] = json!(backups);
-    let mut files = [&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat();
-    if history.has_version_9() {
-        scheduled.push(vec![schedule::take_full(&recording).await]);
-        expected["scheduledBackups"] = schedule::verify(&recording, &scheduled).await;
-        files.push(schedule::DIR);
-    }
+    expected["backups"] =
+        plain.verify_files(&recording).await.iter().map(|it| it["verified"].clone()).collect();
+    expected["scheduledBackups"] = json!(plain.verify_scheduled(&recording).await);
+    expected["encryptedBackups"] = json!(
+        [encrypted.verify_files(&recording).await, encrypted.verify_scheduled(&recording).await].concat()
+    );
     // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
     record_retries(&node, &history, &mut expected).await;
 
     recording.keep(&sync.dir, "sync");
-    recording.write(out, &files, expected);
-    history.model_version
+    let backups = [plain.paths(), encrypted.paths()].concat();
+    let files = ["node", "sync", IDENTITY].into_iter().chain(backups.iter().map(String::as_str));
+    recording.write(out, &Vec::from_iter(files), expected);
 }
 
 /// Puts store events into the log tail. A sync service would also post to the webhooks that exist by then.

@@ -8,7 +8,7 @@ mod fulfillment;
 mod order_changes;
 mod shop_floor;
 mod supply;
-mod version_6_defects;
+mod version_10;
 mod version_8;
 mod version_9;
 
@@ -16,7 +16,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_kit::{Http, eventually};
-use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis, VERSION_8, VERSION_9};
+use holdfast_model::UtcMillis;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -24,12 +24,39 @@ const YEAR_MS: u64 = 365 * 24 * 60 * 60 * 1000;
 /// A TTL of one year, so that no open hold expires while a test compares a fixture with its recorded responses.
 const LONG_TTL_SECONDS: u64 = 365 * 24 * 60 * 60;
 
+/// The lists and reports whose responses are recorded, besides those of single stores and records.
+const LISTS: [&str; 25] = [
+    "/holds",
+    "/holds?kind=BLOCK",
+    "/orders",
+    "/orders?status=REFUND_DUE",
+    "/orders?status=REFUND_HELD",
+    "/orders?status=AWAITING_FULFILLMENT",
+    "/orders?status=READY_TO_PICK",
+    "/orders?paymentDue=true",
+    "/subscriptions?secrets=1",
+    "/dead-letters",
+    "/config",
+    "/groups",
+    "/transfers",
+    "/transfers?status=REQUESTED",
+    "/catalog",
+    "/stocktakes",
+    "/stocktakes?submitted=true",
+    "/heartbeats",
+    "/oversold",
+    "/inventory",
+    "/scale-labels",
+    "/store-directory",
+    "/off-sale",
+    "/categories",
+    "/report/stock-value",
+];
+
 /// Sends requests to one node, and records which paths a later build must read and which requests it must retry to prove
 /// compatibility.
 pub struct History {
     node: Http,
-    /// The version of the state machine's rules with which the release starts a new cluster.
-    pub model_version: u32,
     /// The id of the store to which requests are currently sent.
     store: String,
     last_id: u64,
@@ -46,64 +73,9 @@ pub fn minutes_ago(minutes: i64) -> String {
 }
 
 impl History {
-    pub async fn new(node: Http) -> Self {
-        let version = node.get("/cluster").await.expect(200).body["modelVersion"].clone();
-        // The earliest releases report no version.
-        let model_version = serde_json::from_value(version).unwrap_or(1);
-        let mut history = Self {
-            node,
-            model_version,
-            store: String::new(),
-            last_id: 0,
-            reads: Vec::new(),
-            retries: Vec::new(),
-        };
-        let lists =
-            ["/holds", "/orders", "/orders?status=REFUND_DUE", "/subscriptions?secrets=1", "/dead-letters"];
-        history.reads.extend(lists.into_iter().chain(["/config"]).map(str::to_owned));
-        if history.has_archive() {
-            let lists = ["/groups", "/transfers", "/holds?kind=BLOCK", "/orders?status=AWAITING_FULFILLMENT"];
-            history.reads.extend(lists.map(str::to_owned));
-        }
-        if history.has_shop_floor() {
-            let lists =
-                ["/catalog", "/stocktakes", "/heartbeats", "/oversold", "/orders?status=READY_TO_PICK"];
-            history.reads.extend(lists.map(str::to_owned));
-        }
-        if history.has_version_8() {
-            let lists = ["/inventory", "/scale-labels", "/stocktakes?submitted=true"];
-            history.reads.extend(lists.map(str::to_owned));
-        }
-        if history.has_version_9() {
-            let lists = [
-                "/store-directory",
-                "/off-sale",
-                "/categories",
-                "/report/stock-value",
-                "/orders?status=REFUND_HELD",
-                "/transfers?status=REQUESTED",
-            ];
-            history.reads.extend(lists.map(str::to_owned));
-        }
-        history
-    }
-
-    pub const fn has_version_9(&self) -> bool {
-        self.model_version >= VERSION_9
-    }
-
-    pub const fn has_version_8(&self) -> bool {
-        self.model_version >= VERSION_8
-    }
-
-    /// Whether the release has model version 7.
-    pub const fn has_shop_floor(&self) -> bool {
-        self.model_version >= SHOP_FLOOR_VERSION
-    }
-
-    /// Whether the release has model version 6. Versions 3 to 5 were released together with it.
-    pub const fn has_archive(&self) -> bool {
-        self.model_version >= ARCHIVE_VERSION
+    pub fn new(node: Http) -> Self {
+        let reads = LISTS.map(str::to_owned).into();
+        Self { node, store: String::new(), last_id: 0, reads, retries: Vec::new() }
     }
 
     /// Runs every command that changes stock, holds, transfers or orders, in the new store `store`.
@@ -116,32 +88,22 @@ impl History {
         self.expiry().await;
         self.counts_with_a_basis().await;
         self.events_out_of_order().await;
-        if self.has_archive() {
-            self.timed_facts().await;
-            self.reactivation().await;
-            self.unicode_ids().await;
-            self.groups().await;
-            self.carts().await;
-            self.blocks().await;
-            self.incoming_stock().await;
-            self.signals().await;
-            self.deferred_order().await;
-            self.orders_in_other_states().await;
-            self.atomic_batches().await;
-        }
-        if self.has_shop_floor() {
-            self.order_changes().await;
-            if self.has_version_8() {
-                self.version_8().await;
-            }
-            if self.has_version_9() {
-                self.version_9().await;
-            }
-            self.shop_floor().await;
-        }
-        if self.model_version == 6 {
-            self.version_6_defects().await;
-        }
+        self.timed_facts().await;
+        self.reactivation().await;
+        self.unicode_ids().await;
+        self.groups().await;
+        self.carts().await;
+        self.blocks().await;
+        self.incoming_stock().await;
+        self.signals().await;
+        self.deferred_order().await;
+        self.orders_in_other_states().await;
+        self.atomic_batches().await;
+        self.order_changes().await;
+        self.version_8().await;
+        self.version_9().await;
+        self.version_10().await;
+        self.shop_floor().await;
     }
 
     /// Returns one store event of every type, to be posted to the sync service.
@@ -166,10 +128,13 @@ impl History {
             self.post("/subscriptions", body).await;
         }
         self.keyed(Method::DELETE, &format!("/subscriptions/{removed}"), json!({})).await;
-        if self.has_archive() {
-            let body = json!({"subscriptionId": self.id("W"), "storeId": self.store, "secret": secrets[0],
-                "url": "https://store.invalid/signals", "signals": ["LOW_STOCK", "OUT_OF_STOCK"]});
-            self.unkeyed("/subscriptions", body).await;
+        let signals = json!({"subscriptionId": self.id("W"), "storeId": self.store, "secret": secrets[0],
+            "url": "https://store.invalid/signals", "signals": ["LOW_STOCK", "OUT_OF_STOCK"]});
+        self.unkeyed("/subscriptions", signals).await;
+        for store in [self.store.clone(), "*".to_owned()] {
+            let orders = json!({"subscriptionId": self.id("W"), "storeId": store, "secret": secrets[0],
+                "url": "https://store.invalid/orders", "orderEvents": true});
+            self.unkeyed("/subscriptions", orders).await;
         }
 
         let letters = [self.id("D"), self.id("D"), self.id("D")];
@@ -200,9 +165,8 @@ impl History {
         self.node.send(Method::PUT, "/config?acceptDataLoss=true", &[], Some(body)).await.expect(200);
     }
 
-    /// Raises the model version, then creates and revokes API keys.
+    /// Creates and revokes API keys.
     pub async fn api_keys(&mut self) {
-        self.post("/cluster/model-version", json!({})).await;
         self.post("/keys", json!({"name": "till", "roles": ["sell", "read"], "stores": [self.store]})).await;
         self.post("/keys", json!({"name": "revoked", "roles": ["admin"]})).await;
         self.keyed(Method::DELETE, "/keys/revoked", json!({})).await;

@@ -5,7 +5,6 @@ use std::path::Path;
 use holdfast_kit::compat::delivered_state;
 use holdfast_kit::compat::phone::{STORAGE, export, wait_for_delivery};
 use holdfast_kit::{Browser, Http, eventually, scan_script};
-use holdfast_model::VERSION_8;
 use serde_json::json;
 
 use super::OFFLINE_CLOCK_MS;
@@ -35,11 +34,9 @@ pub(super) async fn record(bin: &Path, out: &Path) {
     browser.reload().await;
     let page = Page(&browser);
     page.shows("#store-live", "Offline").await;
-    if model_version.as_u64() >= Some(VERSION_8.into()) {
-        page.click("#store-staff").await;
-        page.fill("staff", "José").await;
-        page.save().await;
-    }
+    page.click("#store-staff").await;
+    page.fill("staff", "José").await;
+    page.save().await;
     work_offline(&page).await;
     std::fs::write(recording.dir().join(STORAGE), export(&browser).await).expect("the storage is written");
 

@@ -15,21 +15,18 @@ pub struct Recording<'a> {
     pub cluster: Cluster,
     pub node: Http,
     pub cli: Cli,
-    pub authenticated: bool,
     work: TempDir,
 }
 
 impl<'a> Recording<'a> {
     pub async fn start(bin: &'a Path) -> Self {
         let work = work_dir();
-        let help = Command::new(bin.join("holdfast-node")).arg("--help").output().expect("the node runs");
-        let authenticated = String::from_utf8_lossy(&help.stdout).contains("--admin-key-file");
-        let mut cluster = prepare_cluster(work.path(), authenticated);
+        let mut cluster = prepare_cluster(1, work.path(), true);
         cluster.nodes[0].run_program(Some(bin.join("holdfast-node")));
         cluster.start_node(0);
         let node = cluster.leader_http().await;
         let cli = Cli::new(bin, &cluster, work.path());
-        Self { bin, cluster, node, cli, authenticated, work }
+        Self { bin, cluster, node, cli, work }
     }
 
     pub fn dir(&self) -> &Path {
@@ -37,7 +34,7 @@ impl<'a> Recording<'a> {
     }
 
     pub async fn start_sync(&self) -> Sync {
-        let mut sync = prepare_sync(self.dir(), &self.cluster, self.authenticated);
+        let mut sync = prepare_sync(self.dir(), &self.cluster, true);
         sync.run_from(self.bin);
         sync.run();
         sync.ready().await;
@@ -67,7 +64,7 @@ impl<'a> Recording<'a> {
         std::fs::create_dir_all(out).expect("a directory for the record");
         let options = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner"];
         tar(self.dir(), "-czf", &out.join(ARCHIVE), &[&options, files].concat());
-        expected["authenticated"] = json!(self.authenticated);
+        expected["authenticated"] = json!(true);
         std::fs::write(out.join(EXPECTED), lines_of_json(&expected, 0) + "\n")
             .expect("the record is written");
     }

@@ -10,8 +10,8 @@ use super::recording::Recording;
 
 /// A subscription's URL never changes, and each test needs a receiver of its own. The receiver is therefore the service's proxy, and
 /// nothing connects to this address.
-const URL: &str = "http://127.0.0.9:8090/hook";
-const SECRET: &str = "whsec_aG9sZGZhc3QtZXhhbXBsZS1zZWNyZXQx";
+pub(super) const URL: &str = "http://127.0.0.9:8090/hook";
+pub(super) const SECRET: &str = "whsec_aG9sZGZhc3QtZXhhbXBsZS1zZWNyZXQx";
 /// More than the 128 movements that an outbox seals into a block.
 const BACKLOG: usize = 140;
 /// The movements that follow the last clean stop, and so are only in the view's journal.
@@ -21,7 +21,7 @@ const OPENING: u64 = 1000;
 pub(super) async fn record(bin: &Path, out: &Path) {
     let mut recording = Recording::start(bin).await;
     let node = recording.node.clone();
-    History::new(node.clone()).await.widen_windows().await;
+    History::new(node.clone()).widen_windows().await;
     for store in ["ALL", "SIGNALS", "DISABLED", "GIVEN-UP"] {
         node.post("/admin/newSKU", json!({"storeId": store, "itemId": "A", "available": OPENING}))
             .await
@@ -107,7 +107,7 @@ async fn fall_behind(sync: &mut Sync, node: &Http, receiver: &Receiver) -> u64 {
     last_seq
 }
 
-async fn start_sync(recording: &Recording<'_>, receiver: &Receiver, attempts: &str) -> Sync {
+pub(super) async fn start_sync(recording: &Recording<'_>, receiver: &Receiver, attempts: &str) -> Sync {
     let [key, logs] = ["admin-key", "logs"].map(|name| recording.dir().join(name).display().to_string());
     let proxy = receiver.url().replace("/hook", "");
     let flags = [

@@ -41,7 +41,7 @@ pub(super) async fn record(bin: &Path, out: &Path) {
     let mut recording = Recording::start(bin).await;
     let (node, dir) = (recording.node.clone(), recording.dir().to_owned());
     let till = dir.join("till/pos.db");
-    History::new(node.clone()).await.widen_windows().await;
+    History::new(node.clone()).widen_windows().await;
     std::fs::create_dir(dir.join("till")).expect("a folder");
     append(&dir, "sources.toml", SOURCES);
     execute(

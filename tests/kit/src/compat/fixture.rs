@@ -10,12 +10,15 @@ use serde_json::{Map, Value, json};
 use tempfile::TempDir;
 
 use super::read_json;
+use crate::scenario::upgrade::HOLD;
 use crate::{ADMIN_KEY, Agent, Cluster, Http, Sync, eventually, scratch_dir};
 
 /// The name of a fixture's packed files.
 pub const ARCHIVE: &str = "data.tar.gz";
 /// The name of a fixture's recorded responses.
 pub const EXPECTED: &str = "expected.json";
+/// The name of the file that decrypts a fixture's encrypted backups.
+pub const IDENTITY: &str = "identity.txt";
 
 /// The id of the store whose requests are sent before the snapshot. Its data is in the snapshot, the full backup and the sync
 /// service's copy of the stock.
@@ -45,6 +48,7 @@ impl Fixture {
             correct_sellable(&mut fixture.expected);
             list_undated_holds(&mut fixture.expected["contents"]);
         }
+        forget_key_uses(&mut fixture.expected);
         tar(fixture.dir(), "-xzf", &source.join(ARCHIVE), &["--no-same-owner"]);
         fixture
     }
@@ -70,10 +74,18 @@ impl Fixture {
         self.dir.path()
     }
 
-    /// A cluster of one stopped node that authenticates requests if the release did.
+    /// A cluster of one stopped node that holds its model version, and authenticates requests if the release did.
     #[must_use]
     pub fn prepare_cluster(&self) -> Cluster {
-        prepare_cluster(self.dir(), self.expected["authenticated"] == true)
+        let mut cluster = self.prepare_members(1);
+        cluster.add_flag(HOLD);
+        cluster
+    }
+
+    /// A cluster of `count` stopped nodes that authenticate requests if the release did.
+    #[must_use]
+    pub fn prepare_members(&self, count: u64) -> Cluster {
+        prepare_cluster(count, self.dir(), self.expected["authenticated"] == true)
     }
 
     /// A stopped sync service for a cluster from [`Self::prepare_cluster`].
@@ -157,11 +169,13 @@ fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
     key.into_iter().chain([flag("--log-dir", work.join("logs"))]).collect()
 }
 
-/// A cluster of one stopped node, whose key and logs are in `work`.
-pub fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
+/// A cluster of `count` stopped nodes, whose key and logs are in `work`.
+pub fn prepare_cluster(count: u64, work: &Path, authenticated: bool) -> Cluster {
     let flags = flags(work, "--admin-key-file", authenticated);
-    let mut cluster = Cluster::prepare(1, &Vec::from_iter(flags.iter().map(String::as_str)));
-    cluster.nodes[0].use_key(ADMIN_KEY);
+    let mut cluster = Cluster::prepare(count, &Vec::from_iter(flags.iter().map(String::as_str)));
+    for node in &mut cluster.nodes {
+        node.use_key(ADMIN_KEY);
+    }
     cluster
 }
 
@@ -200,6 +214,16 @@ fn without_clock(value: Value) -> Value {
             fields.into_iter().map(mask).collect()
         }
         other => other,
+    }
+}
+
+/// Removes the times at which API keys were used from recorded responses. A node keeps them only in memory.
+fn forget_key_uses(recorded: &mut Value) {
+    if let Value::Object(fields) = recorded {
+        fields.retain(|name, _| name != "lastUsedAt" && name != "usesSince");
+        fields.values_mut().for_each(forget_key_uses);
+    } else if let Value::Array(items) = recorded {
+        items.iter_mut().for_each(forget_key_uses);
     }
 }
 

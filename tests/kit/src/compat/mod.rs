@@ -1,16 +1,12 @@
-//! Loads a release's stored data and public interfaces, and checks that this build is compatible with them.
+//! Loads a release's stored data, and checks that this build opens it whole.
 //!
 //! `holdfast-record` writes the records under `tests/fixtures`; the `compatibility` test reads them.
 
 pub mod agent;
 pub mod faults;
 pub mod fixture;
-mod help;
 pub mod json;
-pub mod openapi;
 pub mod phone;
-mod scripts;
-pub mod surface;
 
 use std::path::{Path, PathBuf};
 

@@ -130,11 +130,26 @@ impl Cluster {
         self.nodes.iter().map(|node| node.http_address.clone()).collect()
     }
 
+    /// Gives every node `flag` from its next start on.
+    pub fn add_flag(&mut self, flag: &str) {
+        self.flags.push(flag.to_owned());
+    }
+
+    /// Starts the nodes without `flag` from now on.
+    pub fn remove_flag(&mut self, flag: &str) {
+        self.flags.retain(|other| other != flag);
+    }
+
     /// Starts node `index` with the list of members.
     pub fn start_node(&mut self, index: usize) {
+        self.start_node_with(index, &[]);
+    }
+
+    /// Like [`Self::start_node`], with the extra flags `more` for this start only.
+    pub fn start_node_with(&mut self, index: usize, more: &[&str]) {
         let listing = self.listing();
         let flags: Vec<&str> = self.flags.iter().map(String::as_str).collect();
-        self.nodes[index].start(&[&["--cluster", &listing], flags.as_slice()].concat());
+        self.nodes[index].start(&[&["--cluster", &listing], flags.as_slice(), more].concat());
     }
 
     /// Configures another node without starting it or adding it to the Raft membership. Returns its index in `nodes`.

@@ -1,18 +1,28 @@
 //! Clusters that run this build on the data of an earlier release.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use serde_json::Value;
+use holdfast_model::MODEL_VERSION;
 
 use crate::compat::fixture::Fixture;
-use crate::{Cluster, Http};
+use crate::{Cluster, Http, eventually};
+
+/// The model version at which a node serves the data of any release, until the upgrade finishes.
+pub const HELD_VERSION: u32 = 10;
+/// The node's flag that keeps an upgrade from finishing.
+pub const HOLD: &str = "--hold-model-version";
+/// The node's flag that finishes an upgrade after a second instead of a minute.
+pub const RAISE_SOON: &str = "--raise-model-version-after=1s";
+/// A leader with [`RAISE_SOON`] that has not raised the version after this time is waiting for something else.
+const RAISE_PATIENCE: Duration = Duration::from_secs(4);
 
 /// The directory of a fixture under `tests/fixtures`.
 pub fn fixture_dir(commit: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures").join(commit)
 }
 
-/// Starts a node on a data directory of release 42a3f96, which is at model version 2.
+/// Starts a node on a data directory of release 0.1. It serves at [`HELD_VERSION`] until [`finish_upgrade`].
 pub async fn upgraded_cluster() -> (Fixture, Cluster) {
     let (fixture, mut cluster) = recorded_cluster();
     cluster.start_node(0);
@@ -38,8 +48,38 @@ pub async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Clust
     (cluster, node)
 }
 
-/// Asserts that the model version is still the recorded one.
-pub async fn check_model_version(node: &Http, expected: &Value) {
-    let version = &node.get("/cluster").await.expect(200).body["modelVersion"];
-    assert_eq!(*version, expected["modelVersion"], "the model version changed without an operator");
+/// Restarts the only node of a fixture's cluster without its hold, and waits until it has raised the model version to the newest.
+pub async fn finish_upgrade(cluster: &mut Cluster) {
+    assert_eq!(cluster.nodes[0].stop().await, 0);
+    cluster.remove_flag(HOLD);
+    cluster.start_node_with(0, &[RAISE_SOON]);
+    wait_for_newest_version(cluster).await;
+}
+
+/// Waits until every running node has the newest model version.
+pub async fn wait_for_newest_version(cluster: &mut Cluster) {
+    for node in running(cluster) {
+        eventually("the leader raises the model version", || async {
+            (node.get("/cluster").await.body["modelVersion"] == MODEL_VERSION).then_some(())
+        })
+        .await;
+    }
+    cluster.leader().await;
+}
+
+/// Asserts that a cluster whose nodes have [`RAISE_SOON`] stays at `version`.
+pub async fn check_stays_at(cluster: &mut Cluster, version: u32) {
+    tokio::time::sleep(RAISE_PATIENCE).await;
+    for node in running(cluster) {
+        check_model_version(&node, version).await;
+    }
+}
+
+/// Asserts that a node has the model version `version`.
+pub async fn check_model_version(node: &Http, version: u32) {
+    assert_eq!(node.get("/cluster").await.expect(200).body["modelVersion"], version);
+}
+
+fn running(cluster: &mut Cluster) -> Vec<Http> {
+    cluster.nodes.iter_mut().filter_map(|node| node.is_running().then(|| node.http())).collect()
 }

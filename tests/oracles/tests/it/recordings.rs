@@ -1,10 +1,10 @@
 //! Replays the histories in `tests/fixtures/histories`, of which there is a file for each released model version.
 
-use holdfast_model::{MODEL_VERSION, VERSION_9};
+use holdfast_model::{MODEL_VERSION, VERSION_10};
 use holdfast_oracles::commands::Recording;
 
 /// The model version of the latest release. Only the one after it may still change, and so lack a file.
-const RELEASED_VERSION: u32 = VERSION_9;
+const RELEASED_VERSION: u32 = VERSION_10;
 const _: () = assert!(MODEL_VERSION <= RELEASED_VERSION + 1);
 
 #[test]

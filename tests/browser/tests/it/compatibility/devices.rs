@@ -4,8 +4,7 @@ use holdfast_kit::Browser;
 use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{delivered_state, phone};
-use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
-use serde_json::json;
+use holdfast_kit::scenario::upgrade::{finish_upgrade, fixture_dir, start};
 
 pub const HOLD_REQUESTS: &str = "const send = fetch;
     const connected = new Promise((resolve) => (window.connect = resolve));
@@ -15,17 +14,22 @@ const COPY_SUMMARY: &str = "import('/dashboard/store-copy.js').then(({copy: {row
 
 #[tokio::test]
 async fn a_page_upgraded_from_0bb03c7_delivers_the_queue_of_a_phone() {
-    deliver_at_the_recorded_version("0bb03c7").await;
+    deliver_at_the_held_version("0bb03c7").await;
 }
 
 #[tokio::test]
 async fn a_page_upgraded_from_dc21c3a_delivers_the_queue_of_a_phone() {
-    deliver_at_the_recorded_version("dc21c3a").await;
+    deliver_at_the_held_version("dc21c3a").await;
 }
 
 #[tokio::test]
 async fn a_page_upgraded_from_4f4417c_delivers_the_queue_of_a_phone() {
-    deliver_at_the_recorded_version("4f4417c").await;
+    deliver_at_the_held_version("4f4417c").await;
+}
+
+#[tokio::test]
+async fn a_page_upgraded_from_0f35f4f_delivers_the_queue_of_a_phone() {
+    deliver_at_the_held_version("0f35f4f").await;
 }
 
 #[tokio::test]
@@ -38,7 +42,12 @@ async fn the_queue_of_a_phone_of_dc21c3a_is_delivered_whole_at_the_newest_model_
     deliver_at_the_newest_version("dc21c3a").await;
 }
 
-async fn deliver_at_the_recorded_version(commit: &str) {
+#[tokio::test]
+async fn the_queue_of_a_phone_of_0f35f4f_is_delivered_whole_at_the_newest_model_version() {
+    deliver_at_the_newest_version("0f35f4f").await;
+}
+
+async fn deliver_at_the_held_version(commit: &str) {
     let Some(browser) = Browser::start().await else { return };
     let fixture = Fixture::unpack(&fixture_dir(commit).join("phone"));
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
@@ -49,7 +58,6 @@ async fn deliver_at_the_recorded_version(commit: &str) {
     browser.run("connect();").await;
     phone::wait_for_delivery(&browser).await;
     assert_contains("the cluster", &fixture.expected["delivered"], &delivered_state(&node).await);
-    check_model_version(&node, &fixture.expected).await;
     cluster.audit().await;
 }
 
@@ -57,7 +65,7 @@ async fn deliver_at_the_newest_version(commit: &str) {
     let Some(browser) = Browser::start().await else { return };
     let fixture = Fixture::unpack(&fixture_dir(commit).join("phone"));
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
-    node.post("/cluster/model-version", json!({})).await.expect(200);
+    finish_upgrade(&mut cluster).await;
     phone::open(&browser, &cluster.nodes[0].http_address, fixture.dir()).await;
     phone::wait_for_delivery(&browser).await;
     let delivered = delivered_state(&node).await;

@@ -3,9 +3,9 @@
 use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{agent, balances, current_bin, delivered_state, metric};
-use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
+use holdfast_kit::scenario::upgrade::{finish_upgrade, fixture_dir, start};
 
-use super::stored_data::{check_retries, raise_model_version};
+use super::stored_data::check_retries;
 
 #[tokio::test]
 async fn an_agent_upgraded_from_0bb03c7_delivers_its_pending_events_and_books_nothing_again() {
@@ -20,6 +20,11 @@ async fn an_agent_upgraded_from_dc21c3a_delivers_its_pending_events_and_books_no
 #[tokio::test]
 async fn an_agent_upgraded_from_4f4417c_delivers_its_pending_events_and_books_nothing_again() {
     upgrade_agent("4f4417c").await;
+}
+
+#[tokio::test]
+async fn an_agent_upgraded_from_0f35f4f_delivers_its_pending_events_and_books_nothing_again() {
+    upgrade_agent("0f35f4f").await;
 }
 
 async fn upgrade_agent(commit: &str) {
@@ -41,11 +46,10 @@ async fn upgrade_agent(commit: &str) {
     let (mut cluster, node) = start(&fixture, cluster, "node").await;
     agent::wait_for_delivery(&till).await;
     assert_contains("the cluster", &expected["delivered"], &delivered_state(&node).await);
-    check_model_version(&node, expected).await;
 
     // Without its view, the agent reads every source and sends its outbox again. Only the new sales may be booked.
     process.kill().await;
-    raise_model_version(&fixture, &cluster).await;
+    finish_upgrade(&mut cluster).await;
     std::fs::remove_file(process.dir.join("view.db")).unwrap();
     agent::sell(dir, "2100-01-02T00:00:00Z", 100);
     agent::wait_for_delivery(&agent::start(&mut process).await).await;

@@ -4,18 +4,17 @@ use holdfast_kit::compat::faults::Fault;
 use holdfast_kit::compat::fixture::{BACKUP_CHAINS, Fixture, compact_log, wait_for_view};
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{balances, current_bin};
-use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
-use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Sync};
-use holdfast_model::STRANDED_UNITS;
-use serde_json::{Value, json};
+use holdfast_kit::scenario::upgrade::{finish_upgrade, fixture_dir, start};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Sync};
+use serde_json::json;
 
-use super::stored_data::{check_state, raise_model_version};
+use super::stored_data::check_state;
 
 macro_rules! faults {
     ($($module:ident = $fault:ident,)*) => {$(
         mod $module {
             #[tokio::test]
-            async fn the_data_directory_and_the_view_open_and_are_sound_at_the_newest_version() {
+            async fn the_data_directory_and_the_view_open_and_are_sound() {
                 super::data_directory_and_view(super::Fault::$fault).await;
             }
 
@@ -34,14 +33,10 @@ faults! {
 }
 
 #[tokio::test]
-async fn a_cancel_onto_a_removed_row_is_refused_until_the_model_version_is_raised() {
+async fn cancelling_a_recorded_transfer_from_a_removed_row_brings_the_row_back() {
     let fixture = unpack(Fault::StrandedUnits);
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     let cancel = fixture.expected["harmfulCancel"].as_str().unwrap();
-    node.post(cancel, json!({})).await.expect_problem(404, "unknown_item");
-    check_unchanged(Fault::StrandedUnits, &node, &fixture.expected).await;
-
-    raise_model_version(&fixture, &cluster).await;
     node.post(cancel, json!({})).await.expect(200);
     assert_eq!(node.get("/inventory/KIOSK/items/A").await.expect(200).body["onHand"], 5);
     cluster.audit().await;
@@ -49,19 +44,18 @@ async fn a_cancel_onto_a_removed_row_is_refused_until_the_model_version_is_raise
 
 async fn data_directory_and_view(fault: Fault) {
     let fixture = unpack(fault);
-    let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    let (mut cluster, _node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     let mut sync = fixture.prepare_sync(&cluster);
     std::fs::rename(fixture.dir().join("sync"), &sync.dir).unwrap();
     sync.run();
     check_view(&fixture, &cluster, &sync).await;
-    check_unchanged(fault, &node, &fixture.expected).await;
+    check_sound(fault, &fixture, &mut cluster).await;
     restart_from_a_new_snapshot(&mut cluster).await;
-    check_unchanged(fault, &node, &fixture.expected).await;
+    check_sound(fault, &fixture, &mut cluster).await;
 
-    raise_and_audit(fault, &fixture, &mut cluster).await;
+    finish_upgrade(&mut cluster).await;
     check_view(&fixture, &cluster, &sync).await;
-    restart_from_a_new_snapshot(&mut cluster).await;
-    cluster.audit().await;
+    check_sound(fault, &fixture, &mut cluster).await;
 }
 
 async fn backups(fault: Fault) {
@@ -74,9 +68,8 @@ async fn backups(fault: Fault) {
 
         cli.json(&[&["restore", "--cluster", &cluster.listing(), "--into", "restored"], chain].concat())
             .await;
-        let (mut cluster, node) = start(&fixture, cluster, "restored/node-1").await;
-        check_unchanged(fault, &node, &fixture.expected).await;
-        raise_and_audit(fault, &fixture, &mut cluster).await;
+        let (mut cluster, _node) = start(&fixture, cluster, "restored/node-1").await;
+        check_sound(fault, &fixture, &mut cluster).await;
     }
 }
 
@@ -84,22 +77,13 @@ fn unpack(fault: Fault) -> Fixture {
     Fixture::unpack(&fixture_dir("0bb03c7").join(fault.dir()))
 }
 
-/// Checks that the state is as the release left it, and that the audit reports nothing but stranded units.
-async fn check_unchanged(fault: Fault, node: &Http, expected: &Value) {
-    check_model_version(node, expected).await;
-    check_state(node, expected).await;
-    assert_eq!(balances(node).await, expected["balances"]);
-    let audit = node.get("/audit").await.expect(200).body;
-    let violations = audit["violations"].as_array().unwrap();
-    assert!(violations.iter().all(|violation| violation["invariant"] == STRANDED_UNITS), "{audit}");
-    assert_eq!(violations.is_empty(), fault != Fault::StrandedUnits, "{audit}");
-}
-
-async fn raise_and_audit(fault: Fault, fixture: &Fixture, cluster: &mut Cluster) {
-    raise_model_version(fixture, cluster).await;
+/// Checks that the audit passes, and that the state is as the release left it, except that stranded units have their row again.
+async fn check_sound(fault: Fault, fixture: &Fixture, cluster: &mut Cluster) {
     let node = cluster.http(0);
     if fault == Fault::StrandedUnits {
         assert_eq!(node.get("/inventory/POP/items/A").await.expect(200).body["onHand"], 5);
+    } else {
+        check_state(&node, &fixture.expected).await;
     }
     assert_eq!(balances(&node).await, fixture.expected["balances"]);
     cluster.audit().await;

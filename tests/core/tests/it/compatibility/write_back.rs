@@ -11,7 +11,26 @@ use serde_json::{Value, json};
 
 #[test]
 fn the_writes_of_4f4417c_can_be_rolled_back() {
-    let fixture = Fixture::unpack(&fixture_dir("4f4417c").join("write-back"));
+    list_writes("4f4417c");
+}
+
+#[test]
+fn the_writes_of_0f35f4f_can_be_rolled_back() {
+    list_writes("0f35f4f");
+}
+
+#[tokio::test]
+async fn an_agent_upgraded_from_4f4417c_keeps_its_baselines_and_its_notice() {
+    continue_write_back("4f4417c").await;
+}
+
+#[tokio::test]
+async fn an_agent_upgraded_from_0f35f4f_keeps_its_baselines_and_its_notice() {
+    continue_write_back("0f35f4f").await;
+}
+
+fn list_writes(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit).join("write-back"));
     let recorded = &fixture.expected["rollBack"];
     let arguments = recorded["arguments"].as_array().unwrap().iter().map(|it| it.as_str().unwrap());
     let output =
@@ -22,9 +41,8 @@ fn the_writes_of_4f4417c_can_be_rolled_back() {
 
 /// In the record, till and cluster agree on 100 of `AGREED` and 93 of `WRITTEN`. The till has 124 of `KEPT`, the cluster has 100, and
 /// a notice is open.
-#[tokio::test]
-async fn an_agent_upgraded_from_4f4417c_keeps_its_baselines_and_its_notice() {
-    let fixture = Fixture::unpack(&fixture_dir("4f4417c").join("write-back"));
+async fn continue_write_back(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit).join("write-back"));
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     let mut process = agent::with_sources(fixture.dir(), &cluster);
     std::fs::rename(fixture.dir().join("agent"), &process.dir).unwrap();

@@ -66,12 +66,12 @@ async fn execute(client: &Client, operation: Value) -> Result<(), Failure> {
 async fn order(client: &Client, operation: &Value) -> Result<Value, Failure> {
     let reference = operation["reference"].as_str().ok_or("the order has no reference")?;
     let body = from_value(json!({"lines": operation["lines"], "reference": reference}))?;
-    let placed = match client.place_order(body).await {
+    let placed = match client.check_out(body).await {
         Err(Error::Refused(problem)) => return Ok(json!({"outcome": "refused", "code": problem.code})),
         other => other?,
     };
     let payment = from_value(json!({"paymentId": format!("pay-{reference}"), "outcome": "SUCCEEDED"}))?;
-    let paid = client.pay_order(placed.order_id.parse()?, &payment).await?;
+    let paid = client.report_payment(placed.order_id.parse()?, &payment).await?;
     Ok(json!({"outcome": "paid", "orderId": paid.order_id}))
 }
 

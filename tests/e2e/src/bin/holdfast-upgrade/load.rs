@@ -48,10 +48,9 @@ pub struct Load {
     nodes: Vec<Http>,
     order: Http,
     sync: Http,
-    /// The client that places deferred orders (paid now, fulfilled later). `None` if the old release does not support them.
-    shop: Option<Shop>,
-    /// `None` if the old release does not have model version 7.
-    floor: Option<ShopFloor>,
+    /// The client that places deferred orders (paid now, fulfilled later).
+    shop: Shop,
+    floor: ShopFloor,
     sold_directly: Shelf,
     ordered: Shelf,
     reported: Shelf,
@@ -65,13 +64,7 @@ pub struct Load {
 
 impl Load {
     /// Creates the rows.
-    pub async fn new(
-        nodes: Vec<Http>,
-        order: Http,
-        sync: Http,
-        shop: Option<Shop>,
-        floor: Option<ShopFloor>,
-    ) -> Self {
+    pub async fn new(nodes: Vec<Http>, order: Http, sync: Http, shop: Shop, floor: ShopFloor) -> Self {
         let load = Self {
             nodes,
             order,
@@ -106,8 +99,8 @@ impl Load {
             join_all(customers),
             repeat(done, async || self.order().await),
             repeat(done, async || self.report().await),
-            join_all(self.shop.iter().map(|shop| repeat(done, async || shop.round().await))),
-            join_all(self.floor.iter().map(|floor| repeat(done, async || floor.round().await))),
+            repeat(done, async || self.shop.round().await),
+            repeat(done, async || self.floor.round().await),
         );
     }
 
@@ -118,21 +111,17 @@ impl Load {
             assert_eq!((&row["onHand"], &row["reserved"]), (&json!(shelf.on_hand.get()), &json!(0)), "{row}");
         }
         assert_eq!(node.get("/dead-letters").await.expect(200).body["deadLetters"], json!([]));
-        if let Some(shop) = &self.shop {
-            shop.check(node).await;
-        }
-        if let Some(floor) = &self.floor {
-            floor.check(node).await;
-        }
+        self.shop.check(node).await;
+        self.floor.check(node).await;
     }
 
     pub fn summary(&self) -> String {
         let (purchases, orders, events) = (self.purchases.get(), self.orders.get(), self.events.get());
-        let deferred = self.shop.as_ref().map_or(0, Shop::orders);
-        let floor = self.floor.as_ref().map_or(0, ShopFloor::rounds);
+        let deferred = self.shop.orders();
+        let floor = self.floor.rounds();
         format!(
             "{purchases} purchases, {orders} paid orders, {deferred} deferred orders, {events} store events, \
-             {floor} rounds of version-7 work"
+             {floor} rounds on the shop floor"
         )
     }
 

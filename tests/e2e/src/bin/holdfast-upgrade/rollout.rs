@@ -1,30 +1,25 @@
-//! Upgrades a three-node cluster one node at a time, while the same order service, sync service, agent and CLI keep using it.
+//! Replaces the programs of a three-node cluster one at a time, while an order service, a sync service and an agent keep using it.
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
-use holdfast_kit::compat::{set_recent_history, view_rebuilds};
-use holdfast_kit::{ADMIN_KEY, Agent, Cluster, Http, OrderService, Refunder, Sync, eventually};
-use serde_json::json;
+use holdfast_kit::compat::{current_bin, set_recent_history, view_rebuilds};
+use holdfast_kit::{ADMIN_KEY, Agent, Cli, Cluster, Http, OrderService, Refunder, Sync, eventually};
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::archived::ReleasedWrites;
 use crate::load::Load;
-use crate::release::Release;
-use crate::released_cli::ReleasedCli;
+use crate::nodes::{Nodes, read_ledger, status};
 use crate::shop::Shop;
 use crate::shop_floor::{self, ShopFloor};
 
-/// The maximum number of leadership transfer attempts. A transfer fails while the target lags.
-const TRANSFER_ATTEMPTS: u32 = 50;
-
-/// The number of lines of each node's log that are printed on failure.
-const OUTPUT_LINES: usize = 20;
-
 /// Which `holdfast-node` a member runs.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy)]
 pub enum Build {
     Released,
-    Current,
+    /// This build, with these extra flags.
+    Current(&'static [&'static str]),
 }
 
 /// How a restarted node catches up.
@@ -37,74 +32,59 @@ pub enum CatchUp {
 }
 
 pub struct Rollout {
-    pub release: Release,
-    pub cli: ReleasedCli,
     order: OrderService,
     sync: Sync,
     agent: Agent,
-    pub cluster: Cluster,
+    pub cluster: Nodes,
     load: Load,
-    released_node: PathBuf,
-    _dir: TempDir,
+    released_writes: ReleasedWrites,
+    /// The ledger at the last check.
+    ledger: Vec<Value>,
+    released: PathBuf,
+    dir: TempDir,
 }
 
 impl Rollout {
-    /// Starts a cluster with the node in the directory `released`, and its clients with the programs in `bin`.
-    pub async fn start(released: &Path, bin: &Path) -> Self {
+    /// Starts the services and the agent in the directory `released`, for a cluster that runs that release's nodes.
+    pub async fn start(mut cluster: Nodes, released: &Path) -> Self {
         let dir = TempDir::with_prefix("holdfast-upgrade-").expect("a temporary directory");
         let key_file = dir.path().join("admin-key");
         std::fs::write(&key_file, ADMIN_KEY).expect("the key is written");
-        let key_file = key_file.to_str().expect("a UTF-8 path");
-        let released_node = released.join("holdfast-node");
-        let mut cluster = Cluster::prepare_on_disk(3, &["--admin-key-file", key_file]);
-        for index in 0..3 {
-            cluster.nodes[index].use_key(ADMIN_KEY);
-            cluster.nodes[index].run_program(Some(released_node.clone()));
-            cluster.start_node(index);
-        }
+        let key = ["--api-key-file", key_file.to_str().expect("a UTF-8 path")];
         let leader = cluster.leader_http().await;
-        let release = Release::of(&leader).await;
         let refunder = Refunder::start(200).await;
-        let mut order =
-            OrderService::prepare(&cluster, &["--api-key-file", key_file, "--refund-url", &refunder.url]);
-        let mut sync = Sync::prepare(&cluster, &["--api-key-file", key_file]);
-        for service in [&mut *order, &mut *sync] {
-            service.run_from(bin);
+        let mut order = OrderService::prepare(&cluster, &[key, ["--refund-url", &refunder.url]].concat());
+        let mut sync = Sync::prepare(&cluster, &key);
+        let mut agent = Agent::prepare(&cluster.endpoints(), shop_floor::STORE, &key);
+        for service in [&mut *order, &mut *sync, &mut *agent] {
+            service.run_from(released);
             service.run();
             service.ready().await;
         }
         let nodes: Vec<Http> = (0..3).map(|index| cluster.http(index)).collect();
-        let [order_http, sync_http] = [order.http(), sync.http()].map(|http| http.with_key(Some(ADMIN_KEY)));
-        let shop = if release.has_archive() {
-            // With a memory limit of 0, each hold or order moves to the on-disk archive as soon as it completes. Both the old and the
-            // new nodes therefore write to the archive and read from it.
-            set_recent_history(&leader, &json!(0)).await;
-            Some(Shop::open(&leader, &order_http, refunder).await)
-        } else {
-            None
-        };
-        let mut agent =
-            Agent::prepare(&cluster.endpoints(), shop_floor::STORE, &["--api-key-file", key_file]);
-        let floor = if release.has_shop_floor() {
-            agent.run_from(bin);
-            agent.run();
-            agent.ready().await;
-            Some(ShopFloor::open(nodes.clone(), agent.http().with_key(Some(ADMIN_KEY))).await)
-        } else {
-            None
-        };
+        let [order_http, sync_http, agent_http] =
+            [order.http(), sync.http(), agent.http()].map(|http| http.with_key(Some(ADMIN_KEY)));
+        // With a memory limit of 0, each hold or order moves to the on-disk archive as soon as it completes. Both the old and the new
+        // nodes therefore write to the archive and read from it.
+        set_recent_history(&leader, &json!(0)).await;
+        let shop = Shop::open(&leader, &order_http, refunder).await;
+        let floor = ShopFloor::open(nodes.clone(), agent_http).await;
         let load = Load::new(nodes, order_http, sync_http, shop, floor).await;
-        let cli = ReleasedCli::start(bin, &cluster, dir.path());
-        Self { release, cli, order, sync, agent, cluster, load, released_node, _dir: dir }
+        let released_writes = ReleasedWrites::write(&leader).await;
+        let released = released.to_owned();
+        let mut rollout =
+            Self { order, sync, agent, cluster, load, released_writes, ledger: Vec::new(), released, dir };
+        rollout.exercise().await;
+        assert_eq!(view_rebuilds(&rollout.sync.http()).await, 1, "a new service builds its view once");
+        rollout
     }
 
     /// Stops a node and starts it again under load.
     pub async fn restart(&mut self, index: usize, build: Build, catch_up: CatchUp) {
         let (done, cluster) = (Cell::new(false), &mut self.cluster);
-        let program = (build == Build::Released).then(|| self.released_node.clone());
+        let released = self.released.join("holdfast-node");
         let replace = async {
-            cluster.nodes[index].signal("TERM").await;
-            assert_eq!(cluster.nodes[index].wait().await, 0);
+            cluster.stop(index).await;
             let others = [1, 2].map(|offset| cluster.http((index + offset) % 3));
             let last = status(&others[0], "lastLogIndex").await.max(status(&others[1], "lastLogIndex").await);
             if catch_up == CatchUp::Snapshot {
@@ -112,8 +92,10 @@ impl Rollout {
                     compact_beyond(other, last).await;
                 }
             }
-            cluster.nodes[index].run_program(program);
-            cluster.start_node(index);
+            match build {
+                Build::Released => cluster.start_released(index, &released),
+                Build::Current(flags) => cluster.start_current(index, flags),
+            }
             cluster.leader().await;
             done.set(true);
             last
@@ -126,70 +108,72 @@ impl Rollout {
 
     /// Makes a node the leader, and runs every client against it.
     pub async fn lead(&mut self, index: usize) {
-        let to = json!({"to": self.cluster.nodes[index].id});
-        for _ in 0..TRANSFER_ATTEMPTS {
-            if self.cluster.leader().await == index {
-                break;
-            }
-            self.cluster.leader_http().await.post("/cluster/leader", to.clone()).await;
-        }
-        assert_eq!(self.cluster.leader().await, index);
+        self.cluster.elect(index).await;
         self.exercise().await;
     }
 
-    /// Runs every client and every command of the released CLI once.
-    pub async fn exercise(&mut self) {
-        self.load.run(&Cell::new(true)).await;
-        self.cli.exercise(&self.order.address, &self.sync.address).await;
+    /// Restarts the services and the agent on their directories, with the programs in `bin`.
+    pub async fn replace_services(&mut self, bin: &Path) {
+        self.compare_view().await;
+        for service in [&mut *self.order, &mut *self.sync, &mut *self.agent] {
+            assert_eq!(service.stop().await, 0);
+            service.run_from(bin);
+            service.run();
+            service.ready().await;
+        }
+        self.exercise().await;
+        assert_eq!(view_rebuilds(&self.sync.http()).await, 0, "the sync view was rebuilt");
+    }
+
+    /// Keeps the clients running until `event` has happened.
+    pub async fn under_load(&mut self, event: impl AsyncFnOnce(&mut Cluster)) {
+        let done = Cell::new(false);
+        tokio::join!(self.load.run(&done), async {
+            event(&mut self.cluster).await;
+            done.set(true);
+        });
         self.check().await;
     }
 
-    pub async fn expect_model_version(&self, version: u32) {
-        for node in &self.cluster.nodes {
-            assert_eq!(status(&node.http(), "modelVersion").await, u64::from(version), "node {}", node.id);
-        }
+    /// Runs every client once, and retries the requests that the release has applied.
+    pub async fn exercise(&mut self) {
+        self.load.run(&Cell::new(true)).await;
+        self.released_writes.check(&mut self.cluster).await;
+        self.check().await;
     }
 
     /// Runs the last checks, stops the services, and returns a summary of the run.
-    pub async fn finish(&mut self) -> String {
+    pub async fn finish(mut self) -> String {
         self.exercise().await;
-        let leader = self.cluster.leader_http().await;
-        let (last_seq, version) =
-            (status(&leader, "appliedSeq").await, status(&leader, "modelVersion").await);
-        self.cli.check_watch(last_seq).await;
-        assert_eq!(view_rebuilds(&self.sync.http()).await, 1, "the sync view was built more than once");
-        assert_eq!((self.order.stop().await, self.sync.stop().await), (0, 0));
-        if self.release.has_shop_floor() {
-            assert_eq!(self.agent.stop().await, 0);
+        self.compare_view().await;
+        let cli = self.cli();
+        cli.json(&["backup", "final.backup"]).await;
+        assert_eq!(cli.json(&["backup", "verify", "final.backup"]).await["seq"], self.ledger.len());
+        for service in [&mut *self.order, &mut *self.sync, &mut *self.agent] {
+            assert_eq!(service.stop().await, 0);
         }
-        let (load, rounds) = (self.load.summary(), self.cli.rounds());
-        format!("{load}, {rounds} rounds of CLI commands, {last_seq} ledger records, model version {version}")
+        let version = status(&self.cluster.leader_http().await, "modelVersion").await;
+        format!("{}, {} ledger records, model version {version}", self.load.summary(), self.ledger.len())
     }
 
-    /// Checks that all members agree, pass their audit, and have the balances that the clients expect.
+    fn cli(&self) -> Cli {
+        Cli::new(&current_bin(), &self.cluster, self.dir.path())
+    }
+
+    async fn compare_view(&self) {
+        let compared = self.cli().json(&["compare", "--sync", &self.sync.address]).await;
+        assert_eq!(compared["different"], 0, "{compared}");
+    }
+
+    /// Checks that all members agree and pass their audit, that the balances are those that the clients expect, and that the ledger has
+    /// only grown.
     async fn check(&mut self) {
         self.cluster.equal_digests().await;
         self.cluster.audit().await;
-        self.load.check(&self.cluster.leader_http().await).await;
+        let leader = self.cluster.leader_http().await;
+        self.load.check(&leader).await;
+        self.ledger = read_ledger(&leader, &self.ledger).await;
     }
-}
-
-impl Drop for Rollout {
-    fn drop(&mut self) {
-        for node in self.cluster.nodes.iter().filter(|_| std::thread::panicking()) {
-            let output = node.output();
-            let lines = Vec::from_iter(output.lines());
-            eprintln!(
-                "node {} wrote:\n{}",
-                node.id,
-                lines[lines.len().saturating_sub(OUTPUT_LINES)..].join("\n")
-            );
-        }
-    }
-}
-
-async fn status(node: &Http, field: &str) -> u64 {
-    node.get("/cluster").await.expect(200).body[field].as_u64().expect("a number")
 }
 
 /// Takes snapshots until the node has purged the entry `index` from its log.

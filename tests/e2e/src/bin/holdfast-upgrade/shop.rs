@@ -1,4 +1,4 @@
-//! Simulates a shop that uses the old release's order service, with an API key that is restricted to one store. Its orders are
+//! Simulates a shop that uses the order service, with an API key that is restricted to one store. Its orders are
 //! deferred: they are paid first and fulfilled later.
 //!
 //! Each round advances three orders by one stage, so every step of the upgrade falls between the stages of some order.

@@ -1,4 +1,4 @@
-//! Simulates a store that uses the features of model version 7: an agent, barcodes and kits, voids, reversals, stocktakes, and orders
+//! Simulates a store that uses an agent, barcodes and kits, voids, reversals, stocktakes, and orders
 //! that are committed with a deposit, edited and picked.
 
 use std::cell::Cell;

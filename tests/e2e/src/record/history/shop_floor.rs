@@ -124,12 +124,8 @@ impl History {
     async fn heartbeats(&mut self) {
         let silent = format!("/stores/{}/heartbeat", self.other_store());
         for (agent, age_minutes, backlog) in [("a", 60, 2), ("b", 0, 0), ("a", 60, 5)] {
-            let mut body = json!({"agentId": agent, "completeThrough": minutes_ago(age_minutes), "backlog": backlog,
-                "silentAfterSeconds": 600});
-            if self.has_version_8() {
-                body["checkpoint"] = json!("outbox 17");
-                body["warning"] = json!("the export has stopped");
-            }
+            let body = json!({"agentId": agent, "completeThrough": minutes_ago(age_minutes), "backlog": backlog,
+                "silentAfterSeconds": 600, "checkpoint": "outbox 17", "warning": "the export has stopped"});
             self.post(&silent, body).await;
         }
         self.hold(json!({"lines": [self.group_line("DATED", 1)], "liveOnly": true})).await;
