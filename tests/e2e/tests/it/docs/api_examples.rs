@@ -5,11 +5,12 @@
 //! lines as the page shows.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
 use holdfast_kit::{Cluster, Http, HttpResponse, OrderService, Receiver, Refunder, Stream, Sync, eventually};
 use reqwest::Method;
 use serde_json::Value;
+
+const PAGE: &str = "reference/http-api.md";
 
 /// The fences that open an example: a request with its response, or a message that a service sends. Tags may follow on the same line.
 const OPENING_FENCES: [&str; 2] = ["```http", "```json "];
@@ -124,31 +125,32 @@ struct Deployment {
 async fn http_api_examples_match_real_responses() {
     let mut deployment = Deployment::start().await;
     deployment.join_fourth_node();
-    replay("http-api.md", deployment).await;
-}
-
-async fn replay(name: &str, mut deployment: Deployment) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference").join(name);
-    let page = std::fs::read_to_string(&path).expect("the page can be read");
-    let (mut rewritten, mut mismatches, mut rest) = (String::new(), Vec::new(), page.as_str());
+    let page = super::read(PAGE);
+    let allows_new_fields = super::release_docs().is_some();
+    let (mut rewritten, mut rest) = (String::new(), page.as_str());
+    let (mut results, mut mismatches) = (Vec::new(), Vec::new());
     while let Some((example, after)) = Example::next(rest) {
+        let line = page[..page.len() - rest.len() + example.before.len()].lines().count() + 1;
         let shown = {
             let real = deployment.response(&example).await;
             deployment.with_placeholders(&real)
         };
-        if !responses_match(example.response, &shown) {
-            let Example { fence, request, response, .. } = &example;
-            mismatches.push(format!("{fence}\n{request}\n\nshown:\n{response}\n\nreal:\n{shown}\n"));
+        let is_match = responses_match(example.response, &shown, allows_new_fields);
+        if !is_match {
+            let Example { request, response, .. } = &example;
+            mismatches.push(format!("line {line}:\n{request}\n\nshown:\n{response}\n\nreal:\n{shown}\n"));
         }
+        results.push((line, is_match));
         write!(rewritten, "{}", example.render_with(&shown)).expect("writing to a string cannot fail");
         rest = after;
     }
+    super::report(PAGE, results);
     if std::env::var_os("HOLDFAST_REWRITE_DOCS").is_some() {
-        std::fs::write(path, rewritten + rest).expect("the page can be written");
+        std::fs::write(super::path(PAGE), rewritten + rest).expect("the page can be written");
     } else {
         assert!(
             mismatches.is_empty(),
-            "docs/reference/{name} differs from the real responses:\n{}",
+            "docs/{PAGE} differs from the real responses:\n{}",
             mismatches.join("\n")
         );
     }
@@ -350,26 +352,28 @@ fn format_response(response: &HttpResponse) -> String {
     format!("{}{replayed}\n{}", response.status, response.text).trim_end().to_owned()
 }
 
-/// Whether two responses are equal, apart from the values of the `VARYING` fields.
-fn responses_match(shown: &str, real: &str) -> bool {
+/// Whether two responses are equal, apart from the values of the `VARYING` fields. With `allows_new_fields`, the real one
+/// may have fields that are not shown.
+fn responses_match(shown: &str, real: &str, allows_new_fields: bool) -> bool {
     let (shown, real): (Vec<&str>, Vec<&str>) = (shown.lines().collect(), real.lines().collect());
-    shown.len() == real.len() && shown.iter().zip(&real).all(|(shown, real)| lines_match(shown, real))
+    shown.len() == real.len()
+        && shown.iter().zip(&real).all(|(shown, real)| lines_match(shown, real, allows_new_fields))
 }
 
 /// Compares two lines as JSON if both are JSON, with or without an SSE `data: ` prefix, and otherwise as text.
-fn lines_match(shown: &str, real: &str) -> bool {
+fn lines_match(shown: &str, real: &str, allows_new_fields: bool) -> bool {
     let json = |line: &str| serde_json::from_str(line.strip_prefix("data: ").unwrap_or(line)).ok();
     match (json(shown), json(real)) {
-        (Some(shown), Some(real)) => json_matches(&shown, &real, true),
+        (Some(shown), Some(real)) => json_matches(&shown, &real, true, allows_new_fields),
         _ => shown == real,
     }
 }
 
 /// Whether two values are equal or, if `exactly` is false, have the same structure and types.
-fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
+fn json_matches(shown: &Value, real: &Value, exactly: bool, allows_new_fields: bool) -> bool {
     match (shown, real) {
         (Value::Object(shown), Value::Object(real)) => {
-            shown.len() == real.len()
+            (allows_new_fields || shown.len() == real.len())
                 && shown.iter().all(|(name, value)| {
                     // The examples' tallies state no time, so they occur on arrival.
                     let is_tally_time = name == "occurredAt" && shown.contains_key("tallyId");
@@ -386,12 +390,15 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
                         && !is_stopped_version
                         && !is_report_day
                         && !VARYING.contains(&name.as_str());
-                    real.get(name).is_some_and(|real| json_matches(value, real, exactly))
+                    real.get(name).is_some_and(|real| json_matches(value, real, exactly, allows_new_fields))
                 })
         }
         (Value::Array(shown), Value::Array(real)) => {
             shown.len() == real.len()
-                && shown.iter().zip(real).all(|(shown, real)| json_matches(shown, real, exactly))
+                && shown
+                    .iter()
+                    .zip(real)
+                    .all(|(shown, real)| json_matches(shown, real, exactly, allows_new_fields))
         }
         _ if exactly => shown == real,
         // A member reports null for a value that it does not know yet, so null matches any type.
@@ -403,15 +410,25 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
 
 #[test]
 fn comparison_ignores_only_varying_values() {
-    assert!(responses_match("200\n{\"a\":1,\"at\":\"x\"}", "200\n{\"a\":1,\"at\":\"y\"}"));
-    for other in [
-        "201\n{\"a\":1,\"at\":\"x\"}",
-        "200\n{\"a\":2,\"at\":\"x\"}",
-        "200\n{\"a\":1}",
-        "200\n{\"a\":1,\"at\":3}",
-        "200\n{\"a\":1,\"at\":\"x\"}\n{}",
-        "200\nid: 1\n{\"a\":1,\"at\":\"x\"}",
-    ] {
-        assert!(!responses_match("200\n{\"a\":1,\"at\":\"x\"}", other), "{other}");
+    let shown = "200\n{\"a\":1,\"at\":\"x\"}";
+    for allows_new_fields in [false, true] {
+        assert!(responses_match(shown, "200\n{\"a\":1,\"at\":\"y\"}", allows_new_fields));
+        for other in [
+            "201\n{\"a\":1,\"at\":\"x\"}",
+            "200\n{\"a\":2,\"at\":\"x\"}",
+            "200\n{\"a\":1}",
+            "200\n{\"a\":1,\"at\":3}",
+            "200\n{\"a\":1,\"at\":\"x\"}\n{}",
+            "200\nid: 1\n{\"a\":1,\"at\":\"x\"}",
+        ] {
+            assert!(!responses_match(shown, other, allows_new_fields), "{other}");
+        }
     }
+}
+
+#[test]
+fn new_fields_match_only_if_they_are_allowed() {
+    let (shown, real) = ("200\n{\"a\":[{\"b\":1}]}", "200\n{\"a\":[{\"b\":1,\"c\":2}],\"d\":3}");
+    assert!(responses_match(shown, real, true));
+    assert!(!responses_match(shown, real, false));
 }

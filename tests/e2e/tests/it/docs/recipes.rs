@@ -1,8 +1,6 @@
 //! Runs the `sh` blocks of each guide with recipes, unchanged and in one shell, against a real cluster. Each line of a `json` block is
 //! an excerpt of the next response.
 
-use std::path::Path;
-
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::{Cluster, WAIT_LIMIT};
 use serde_json::Value;
@@ -35,8 +33,7 @@ async fn the_barcode_and_kit_recipes_return_the_documented_responses() {
 }
 
 async fn run_recipes(name: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(name);
-    let guide = std::fs::read_to_string(path).expect("the guide can be read");
+    let guide = super::read(&format!("guides/{name}"));
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     for index in 0..3 {
         cluster.start_node(index);

@@ -3,6 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
+const PAGE: &str = "operating/troubleshooting.md";
+
 /// Source files, relative to `cluster/replica/src`, whose string literals explain why a node failed to start or has stopped.
 const FATAL_MESSAGE_FILES: [&str; 8] = [
     "membership/bootstrap.rs",
@@ -90,10 +92,8 @@ fn collect_rust_files(dir: &Path, found: &mut Vec<PathBuf>) {
 }
 
 #[test]
-fn the_runbook_lists_every_fatal_node_message_and_no_stale_message() {
-    let runbook = std::fs::read_to_string(root().join("docs/operating/troubleshooting.md"))
-        .expect("the runbook can be read");
-    let explained = explained(&runbook);
+fn the_runbook_lists_every_fatal_node_message() {
+    let explained = explained(&super::read(PAGE));
     let mut unexplained = Vec::new();
     for file in FATAL_MESSAGE_FILES {
         for (before, text) in string_literals(&root().join("cluster/replica/src").join(file)) {
@@ -107,8 +107,12 @@ fn the_runbook_lists_every_fatal_node_message_and_no_stale_message() {
             }
         }
     }
-    assert!(unexplained.is_empty(), "docs/operating/troubleshooting.md does not explain {unexplained:#?}");
+    assert!(unexplained.is_empty(), "docs/{PAGE} does not explain {unexplained:#?}");
+}
 
+#[test]
+fn the_runbook_lists_no_stale_message() {
+    let runbook = super::read(PAGE);
     let mut files = Vec::new();
     for dir in ["cluster", "node", "client"] {
         collect_rust_files(&root().join(dir), &mut files);
@@ -123,10 +127,13 @@ fn the_runbook_lists_every_fatal_node_message_and_no_stale_message() {
         source_code.iter().any(|code| code.contains(constant_part))
             || string_literals.iter().any(|text| formats_to(text, constant_part))
     };
-    let unknown: Vec<&String> =
-        explained.iter().filter(is_searchable).filter(|message| !is_emitted(message)).collect();
-    assert!(
-        unknown.is_empty(),
-        "docs/operating/troubleshooting.md lists messages that no process emits: {unknown:#?}"
-    );
+    let explained = explained(&runbook);
+    let (unknown, emitted): (Vec<&String>, Vec<&String>) =
+        explained.iter().filter(is_searchable).partition(|message| !is_emitted(message));
+    let rows = runbook.lines().zip(1..).filter_map(|(row, line)| {
+        let has_any = |messages: &[&String]| messages.iter().any(|it| row.contains(&format!("`{it}`")));
+        (has_any(&unknown) || has_any(&emitted)).then(|| (line, !has_any(&unknown)))
+    });
+    super::report(PAGE, rows);
+    assert!(unknown.is_empty(), "docs/{PAGE} lists messages that no process emits: {unknown:#?}");
 }
