@@ -249,18 +249,21 @@ pub async fn check_retries(node: &Http, expected: &Value) {
     }
 }
 
-/// The advice in a response about an over-receipt.
-const ADVICE: &str = "block damaged ones. An early event settles by itself";
-/// How releases have worded [`ADVICE`].
-const RELEASED_ADVICE: [&str; 2] = [
-    "block them if they are damaged, and void this event before they are received from a transfer",
-    "block damaged ones. An early event settles by itself; below model version 8, void it before a transfer receives them",
+/// Advice in recorded responses that applies only to superseded rules, and what this build says instead.
+const REWORDED_ADVICE: [(&str, &str); 3] = [
+    (
+        "block them if they are damaged, and void this event before they are received from a transfer",
+        "block damaged ones. An early event settles by itself",
+    ),
+    ("; below model version 8, void it before a transfer receives them", ""),
+    ("; below model version 8, void it before the order sells the units", ""),
 ];
 
 async fn check_retry(http: &Http, recorded: &Value) {
     let request = &recorded["request"];
-    let expected =
-        RELEASED_ADVICE.iter().fold(recorded["response"].to_string(), |text, old| text.replace(old, ADVICE));
+    let expected = REWORDED_ADVICE
+        .iter()
+        .fold(recorded["response"].to_string(), |text, (old, new)| text.replace(old, new));
     let expected: Value = serde_json::from_str(&expected).expect("JSON");
     assert_contains(&format!("the retry of {request}"), &expected, &retry(http, request).await);
 }

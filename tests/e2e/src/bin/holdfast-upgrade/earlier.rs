@@ -18,6 +18,8 @@ pub const VERSION_OF_0_5: u32 = 9;
 
 /// What a node of this build logs, and `doctor` reports, about members of release 0.5.
 const WAY_OUT: &str = "all nodes, and start each with this release";
+/// What a node of this build logs when it has been elected by such members.
+const HANDOVER: &str = "cannot lead a majority that runs a release before 0.6";
 /// What a node of release 0.5 says when it stops at the raise.
 const UNKNOWN_ENTRY: &str = "the log has an entry that this release does not know";
 
@@ -58,12 +60,15 @@ pub async fn node_by_node(node_of_0_5: &Path) -> String {
     let current = cluster.http(0);
     let elect = json!({"to": cluster.nodes[0].id});
     eventually("the node is elected, and gives the leadership back", || async {
-        cluster.http(1).post("/cluster/leader", elect.clone()).await;
-        cluster.nodes[0].output().contains(WAY_OUT).then_some(())
+        if !cluster.nodes[0].output().contains(HANDOVER) {
+            cluster.http(1).post("/cluster/leader", elect.clone()).await;
+            return None;
+        }
+        let leader = current.get("/cluster").await.body["leader"]["id"].as_u64()?;
+        (leader != cluster.nodes[0].id).then_some(())
     })
     .await;
-    println!("node 1 logs: {}", logged(&cluster, 0, WAY_OUT));
-    assert_ne!(cluster.leader().await, 0);
+    println!("node 1 logs: {}", logged(&cluster, 0, 0, HANDOVER).await);
     println!("doctor reports: {}", finding_about_node_3(&cluster).await);
     sales.sell_through(std::slice::from_ref(&current)).await;
     check_stays_at(&mut cluster, VERSION_OF_0_5).await;
@@ -75,6 +80,7 @@ pub async fn node_by_node(node_of_0_5: &Path) -> String {
     sales.sell(&mut cluster).await;
 
     step("two nodes of this build raise the version to 10, and the node of 0.5 stops");
+    let earlier_output = cluster.nodes[0].output().len();
     for index in 0..2 {
         cluster.stop(index).await;
         cluster.start_current(index, &[RAISE_SOON]);
@@ -85,8 +91,9 @@ pub async fn node_by_node(node_of_0_5: &Path) -> String {
     })
     .await;
     assert_ne!(cluster.nodes[2].wait().await, 0);
-    println!("node 3 logs: {}", logged(&cluster, 2, UNKNOWN_ENTRY));
+    println!("node 3 logs: {}", logged(&cluster, 2, 0, UNKNOWN_ENTRY).await);
     sales.sell(&mut cluster).await;
+    println!("node 1 logs: {}", logged(&cluster, 0, earlier_output, WAY_OUT).await);
     println!("doctor reports: {}", finding_about_node_3(&cluster).await);
     check_stays_at(&mut cluster, HELD_VERSION).await;
 
@@ -110,11 +117,12 @@ async fn start(node_of_0_5: &Path) -> (Nodes, Sales) {
     (cluster, sales)
 }
 
-/// The first line with `text` in a node's log.
-fn logged(cluster: &Nodes, index: usize, text: &str) -> String {
-    let output = cluster.nodes[index].output();
-    let line = output.lines().find(|line| line.contains(text));
-    line.unwrap_or_else(|| panic!("node {} has not logged '{text}'", index + 1)).to_owned()
+/// Waits for a line with `text` after the first `skipped` bytes of a node's log, and returns it.
+async fn logged(cluster: &Nodes, index: usize, skipped: usize, text: &str) -> String {
+    eventually(&format!("node {} logs '{text}'", index + 1), || async {
+        cluster.nodes[index].output()[skipped..].lines().find(|line| line.contains(text)).map(str::to_owned)
+    })
+    .await
 }
 
 async fn finding_about_node_3(cluster: &Nodes) -> Value {
