@@ -7,22 +7,19 @@ use std::collections::BTreeSet;
 use holdfast_model::{
     Applied, Command, ConfigChange, DeadLetterId, Entry, Event, Fact, FactKind, Inventory, LetterStatus,
     MODEL_VERSION, Occurred, OrderId, OrderStatus, OrderView, Page, Quantity, ReceiptKind, Record, Refusal,
-    Reply, RowKey, Setting, Stats, StoreId, SubscriptionId, UtcMillis, codec, decode_replies, encode_replies,
+    Reply, RowKey, Setting, Stats, StoreId, SubscriptionId, UtcMillis, codec,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 
-use holdfast_oracles::commands::{keyless, parsed};
+use holdfast_oracles::commands::{check_encodings, keyless, parsed};
 use holdfast_oracles::invariants::Witness;
 use holdfast_oracles::naive::{self, Naive, Replies, copy_refund_keys};
 use holdfast_oracles::sequence::{Draft, Scale, Step, Writer, rows, steps};
 
 /// The maximum number of steps in a long sequence.
 const MAX_STEPS: usize = 100;
-
-/// An upper bound on the number of replies to one entry in these tests.
-const MAX_REPLIES: usize = 1000;
 
 const WINDOWS: [Setting; 3] = [Setting::KeyWindowMs, Setting::EndedWindowMs, Setting::EventWindowMs];
 const SHORTEST_WINDOW_MS: u64 = 60_000;
@@ -77,7 +74,7 @@ fn compare_until(steps: &[Step], end_ms: u64) {
         }
         let applied = real.apply(&entry);
         naive.check(&entry, &applied, &real).unwrap();
-        check_codecs_agree(&entry, &applied);
+        check_encodings(&entry, &applied).unwrap();
         let on_follower = follower.apply_unasked(&entry);
         let refusals = applied.replies.iter().filter(|reply| reply.result.is_err()).cloned().collect();
         assert_eq!(
@@ -90,21 +87,6 @@ fn compare_until(steps: &[Step], end_ms: u64) {
         compare_pages(&real, naive.model());
         witness.look(&real, &entry, &applied);
     }
-}
-
-/// Checks that the serde codec and the fast codec produce the same bytes, and that those decode to the original values.
-fn check_codecs_agree(entry: &Entry, applied: &Applied) {
-    let bytes = codec::encode(entry);
-    assert_eq!(codec::encode_fast(entry), bytes);
-    assert_eq!(codec::decode_fast::<Entry>(&bytes).unwrap(), *entry);
-    let bytes = codec::encode(&applied.records);
-    assert_eq!(codec::encode_fast(&applied.records), bytes);
-    assert_eq!(codec::decode_fast::<Vec<Record>>(&bytes).unwrap(), applied.records);
-    let bytes = codec::encode(&applied.replies);
-    assert_eq!(codec::encode_fast(&applied.replies), bytes);
-    let codec::AtMost::<MAX_REPLIES, Reply>(replies) = codec::decode_fast(&bytes).unwrap();
-    assert_eq!(codec::encode(&replies), bytes);
-    assert_eq!(decode_replies::<MAX_REPLIES>(&encode_replies(&applied.replies)).unwrap(), applied.replies);
 }
 
 /// Decodes an entry with both codecs and checks that they agree, because members of an older release decode with serde.
@@ -281,7 +263,10 @@ proptest! {
         let mut chunks: Vec<Vec<u8>> = live.freeze().chunks().collect();
         let chunk = chunk.index(chunks.len());
         let missing = chunks.iter().enumerate().filter(|(place, _)| *place != chunk);
-        prop_assert!(Inventory::restore(missing.map(|(_, bytes)| bytes.clone())).is_err());
+        // The archive's chunk is redundant while it has only defaults, and the digest omits the UTC times of dead letters and API keys.
+        if let Ok(restored) = Inventory::restore(missing.map(|(_, bytes)| bytes.clone())) {
+            prop_assert_eq!(restored.digest(), live.digest());
+        }
         let byte = byte.index(chunks[chunk].len());
         chunks[chunk][byte] ^= flip;
         let checked = live.freeze().check_snapshot(chunks.iter().cloned());

@@ -153,13 +153,20 @@ impl Run {
         }
         let letters = |state: &Inventory| state.dead_letters(None, None, None, usize::MAX).items;
         let letters_before = letters(&self.live);
+        let has_new_letter = |state: &Inventory| letters(state).iter().any(|it| !letters_before.contains(it));
         let applied = self.apply(&entry);
         if applied.replies[0].result.is_ok() {
+            // A later command of the batch can close the notice of an earlier one.
+            let mut stepwise = copy(&self.twin);
+            let had_notice = entry.requests[1..].iter().any(|request| {
+                stepwise.apply(&self.entry(vec![request.clone()]));
+                has_new_letter(&stepwise)
+            });
             entry.requests[0].command = Command::Tick;
             assert_eq!(without_signals(self.twin.apply(&entry)), without_signals(applied), "{entry:?}");
             self.reached.insert("BatchApplied".to_owned());
             // A batch stores its notices at its end. They then get later numbers than the records of its later commands.
-            if letters(&self.live).iter().any(|letter| !letters_before.contains(letter)) {
+            if had_notice || has_new_letter(&self.live) {
                 assert_eq!(letters(&self.twin), letters(&self.live), "{entry:?}");
                 // An order or a transfer keeps the number of a report without an event id, so only its view is the same.
                 let unnumbered = |state: &Inventory| Digest {

@@ -25,6 +25,8 @@ pub fn check_retry(
         });
     }
     let Some((last, _)) = retried.last() else { return Ok(()) };
+    // Any entry also marks the unpaid orders that it keeps out of the archive.
+    copy.apply(&Entry::default());
     let before = copy.digest();
     let requests = prepare(copy, retried.iter().map(|&(request, _)| request.clone()).collect());
     let again = copy.apply(&Entry { requests, ..Entry::default() });
