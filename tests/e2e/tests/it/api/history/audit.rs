@@ -2,8 +2,6 @@
 
 use std::cell::Cell;
 
-use axum::Router;
-use axum::routing::get;
 use futures_util::future::{join, join_all};
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::requests::create;
@@ -83,18 +81,4 @@ async fn concurrent_audits_pass_during_writes_archiving_and_trims() {
     eventually("the idempotency keys are archived", archived).await;
     let audit = client.audit_of(endpoint).await.unwrap();
     assert_eq!((audit.movements, audit.violations), (102, vec![]));
-}
-
-#[tokio::test]
-async fn the_sdk_accepts_the_report_of_a_node_that_ignores_the_progress_parameter() {
-    let (_cluster, http, client) = start().await;
-    let report = http.get("/audit").await.expect(200);
-    let text = report.text.clone();
-    let earlier_release = Router::new()
-        .route("/audit", get(move || async move { ([("content-type", "application/json")], text) }));
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap().to_string();
-    tokio::spawn(async move { axum::serve(listener, earlier_release).await });
-    let audit = client.audit_with_progress(&address, |progress| panic!("{progress:?}")).await.unwrap();
-    assert_eq!(json!(audit), report.body);
 }

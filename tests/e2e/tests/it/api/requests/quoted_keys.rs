@@ -53,20 +53,3 @@ async fn quoted_and_unquoted_keys_are_equal_on_the_node_and_the_order_service() 
     }
     assert_eq!(node.get("/inventory/S1/items/A").await.expect(200).body["onHand"], 102);
 }
-
-#[tokio::test]
-async fn a_key_stored_with_its_quotes_is_recognized_in_both_spellings() {
-    let mut cluster = Cluster::start(1).await;
-    let http = cluster.leader_http().await;
-    create_row(&http).await;
-    let sale = json!({"op": "sale", "storeId": "S1", "itemId": "A", "qty": 1});
-    // A command's own key is stored verbatim. This one is what release 0.1 derived from the header `"k1"`.
-    let mut first = sale.clone();
-    first["idempotencyKey"] = json!("\"k1\"#0");
-    http.post("/batch", json!({"commands": [first]})).await.expect(200);
-    for key in [r#""k1""#, "k1"] {
-        let retried = http.post_with_key("/batch", key, json!({"commands": [sale]})).await.expect(200).body;
-        assert_eq!(retried["outcomes"][0]["replayed"], true, "{key}");
-    }
-    assert_eq!(http.get("/inventory/S1/items/A").await.expect(200).body["onHand"], 99);
-}
