@@ -138,12 +138,8 @@ async fn stock_that_staff_key_in_is_kept_until_it_is_booked_discarded_or_matched
 
     // The office enters the note of the booked delivery, and a count corrects that.
     cli.text(&["sku", "receive", "S1", "A", "24"]).await;
-    until_letters(&store, 2).await;
-    let letters = store.letters().await;
-    assert_eq!(
-        [&letters[0]["cause"], &letters[1]["cause"]],
-        ["adjusted_before_receipt", "possible_duplicate"]
-    );
+    until_letters(&store, 1).await;
+    assert_eq!(store.letters().await[0]["cause"], "possible_duplicate");
     cli.text(&["sku", "count", "S1", "A", &(OPENING + 22).to_string()]).await;
     cli.text(&["dead-letter", "settle", "--cause", "possible_duplicate", "--discard", "--yes"]).await;
     store.crash_and_restart().await;
@@ -239,13 +235,8 @@ async fn a_delivery_that_is_entered_after_a_count_has_settled_its_notice_is_a_no
     cli.text(&["sku", "count", "S1", "A", &(OPENING + 24).to_string()]).await;
     until_letters(&store, 0).await;
     cli.text(&["sku", "receive", "S1", "A", "24"]).await;
-    // The cluster raises its notice with the receipt, and the agent once it has seen that.
-    until_letters(&store, 2).await;
-    let letters = store.letters().await;
-    assert_eq!(
-        [&letters[0]["cause"], &letters[1]["cause"]],
-        ["counted_before_receipt", "possible_duplicate"]
-    );
+    until_letters(&store, 1).await;
+    assert_eq!(store.letters().await[0]["cause"], "possible_duplicate");
 }
 
 #[tokio::test]

@@ -95,7 +95,7 @@ fn unsupported_headers_are_refused() {
         (json!({"crit": ["b64"]}), "critical"),
         (json!({"alg": null}), "missing field `alg`"),
         (json!({"alg": "none"}), "No signature"),
-        (json!({"alg": "ES256"}), "`ES256` is not one of: EdDSA, "),
+        (json!({"alg": "ES256"}), "`ES256` is not one of"),
         (json!({"alg": "RS256"}), "No matching key"),
     ] {
         assert_refused(verify_header(&header, &[jwk(1)]), reason);
@@ -105,7 +105,9 @@ fn unsupported_headers_are_refused() {
 #[test]
 fn malformed_and_unsigned_tokens_are_refused() {
     let message = message(&json!({}), &json!({}));
-    for (end, reason) in [("", "2 parts"), ("...", "5 parts"), (".!", "base64url"), (".", "bad signature")] {
+    for (end, reason) in
+        [("", "2 parts"), ("...", "5 parts"), (".!", "base64url"), (".", "invalid signature")]
+    {
         assert_refused(verify(&format!("{message}{end}"), &[jwk(1)], None), reason);
     }
 }
@@ -114,7 +116,7 @@ fn malformed_and_unsigned_tokens_are_refused() {
 fn exactly_one_key_must_be_eligible() {
     let keys = [json!("not a key"), jwk(2), jwk(1)];
     assert_eq!(verify_header(&json!({"kid": "1"}), &keys), Ok(None));
-    assert_refused(verify_header(&json!({"kid": "2"}), &keys), "bad signature");
+    assert_refused(verify_header(&json!({"kid": "2"}), &keys), "incorrect EdDSA signature");
     assert_refused(verify_header(&json!({"kid": "3"}), &keys), "No matching key");
     assert_refused(verify_header(&json!({}), &keys), "2 eligible keys: `2` (OKP), `1` (OKP)");
     for (change, reason) in [
@@ -135,6 +137,6 @@ fn only_the_client_secret_verifies_an_hmac() {
     let token = format!("{message}.{}", encode(tag));
     let published = [json!({"kty": "oct", "k": encode(secret)})];
     assert_eq!(verify(&token, &[], Some(secret)), Ok(None));
-    assert_refused(verify(&token, &published, Some("other")), "bad signature");
+    assert_refused(verify(&token, &published, Some("other")), "bad HMAC");
     assert_refused(verify(&token, &published, None), "disallowed for public clients");
 }
