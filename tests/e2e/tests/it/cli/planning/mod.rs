@@ -66,6 +66,6 @@ async fn the_commands_of_the_planning_guide_plan_and_export() {
     assert!(shown.contains("Leeds oats 6 ") && shown.contains("York>Leeds"), "{shown}");
     assert_eq!(
         file("stock.csv"),
-        "storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\nYork,oats,19,0,19\n"
+        "\u{feff}storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\nYork,oats,19,0,19\n"
     );
 }
