@@ -13,7 +13,6 @@
 
 mod api_key;
 mod client;
-mod compat;
 mod environment;
 mod error;
 mod options;

@@ -8,7 +8,6 @@ pub mod access;
 mod batch;
 mod catalog;
 mod cluster;
-mod compat;
 #[cfg(feature = "openapi")]
 mod documents;
 mod holds;
@@ -38,7 +37,6 @@ pub use batch::*;
 pub use catalog::*;
 pub use cluster::*;
 #[doc(hidden)]
-pub use compat::*;
 pub use holds::*;
 pub use ledger::*;
 pub use orders::*;

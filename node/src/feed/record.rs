@@ -37,7 +37,7 @@ pub fn signals(record: &Record) -> Signals {
 
 /// Appends the record's JSON to `out`, in the same form as `/movements`.
 pub fn json(record: &Record, version_10_after: Option<Seq>, out: &mut Vec<u8>) {
-    serde_json::to_writer(out, &holdfast_api::RecordDetails::of(record, version_10_after))
+    serde_json::to_writer(out, &holdfast_api::Record::of(record, version_10_after))
         .expect("a record has plain keys, and memory takes it");
 }
 

@@ -121,21 +121,21 @@ fn commands(out: &mut Text, app: &App, status: &Status) {
     out.counter("holdfast_commands_applied_total", about, load(&meters.commands));
     out.gauge("holdfast_commands_queued", "Commands that wait to be proposed.", status.queued);
     out.histograms("holdfast_entry_commands", "Commands in an entry that this node proposed.")
-        .sizes(&[], &meters.entry_commands);
+        .value(&[], &meters.entry_commands);
 }
 
 fn times(out: &mut Text, app: &App) {
     let (replica, meters) = (app.replica(), app.replica().meters());
     let about = "Time from proposing an entry to applying it, on the leader.";
-    out.histograms("holdfast_commit_seconds", about).seconds(&[], &meters.commit);
+    out.histograms("holdfast_commit_seconds", about).value(&[], &meters.commit);
     out.histograms("holdfast_apply_seconds", "Time to apply an entry, including its ledger records.")
-        .seconds(&[], &meters.apply);
+        .value(&[], &meters.apply);
     out.histograms("holdfast_fsync_seconds", "Time to fsync one group commit of the log.")
-        .seconds(&[], replica.syncs());
+        .value(&[], replica.syncs());
     let about = "Round-trip time of requests to a peer. Those with entries include the peer's fsync.";
     let mut calls = out.histograms("holdfast_peer_round_trip_seconds", about);
     for (peer, channel, times) in meters.round_trips() {
-        calls.seconds(&[("peer", &peer.to_string()), ("channel", channel)], &times);
+        calls.value(&[("peer", &peer.to_string()), ("channel", channel)], &*times);
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::StreamExt;
-use holdfast_sdk::api::{Cursor, RecordDetails};
+use holdfast_sdk::api::Cursor;
 use holdfast_sdk::{FeedEvent, FeedFilter};
 use serde_json::Value;
 
@@ -105,14 +105,12 @@ impl Consumer {
         let Ok(after) = Cursor::try_from(self.cursor.clone()) else {
             return StreamEnd::Refused("invalid cursor".to_owned());
         };
-        let mut feed =
-            self.api.sdk().clone().subscribe_with_details(Some(after), &FeedFilter::default(), &[]);
+        let mut feed = self.api.sdk().clone().subscribe(Some(after), &FeedFilter::default());
         while let Some(event) = feed.next().await {
             match event {
-                Ok(details) => {
-                    self.cursor = details.event.cursor().to_string();
-                    if let FeedEvent::Record { record, .. } = details.event {
-                        let record = RecordDetails::new(*record, details.sellable, details.reporter);
+                Ok(event) => {
+                    self.cursor = event.cursor().to_string();
+                    if let FeedEvent::Record { record, .. } = event {
                         let record = serde_json::to_value(record).expect("a record is JSON");
                         self.record_delivery(0, &[record]);
                     }

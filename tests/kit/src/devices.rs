@@ -22,29 +22,24 @@ pub const DIRECTORY: Request = Request("GET /store-directory?limit=1000");
 pub const COUNT_LIST: Request = Request("GET /stores/{store}/count-list");
 /// The stream of an agent's copy.
 pub const AGENT_COPY: Request = Request("GET /feed?storeId={store}&copy=rows,catalog,transfers,movements");
-/// The rows of a released device.
+/// The rows of a store.
 pub const SNAPSHOT: Request = Request("GET /snapshot?storeId={store}");
-/// The movements that a released device follows.
+/// The movements of a store.
 pub const FEED: Request = Request("GET /feed?storeId={store}");
-/// The catalog of a released phone.
+/// The catalog of a store.
 pub const STORE_CATALOG: Request = Request("GET /catalog?storeId={store}&limit=1000");
-/// The orders that a released phone polls.
+/// The orders that a store must pick.
 pub const PICK_LIST: Request = Request("GET /orders?storeId={store}&status=AWAITING_FULFILLMENT&limit=1000");
-/// The deliveries that a released phone polls.
+/// The deliveries that a store expects.
 pub const DELIVERIES: Request =
     Request("GET /transfers?toStoreId={store}&status=SHIPPED&withReference=true&limit=1000");
-/// The blocks that a released phone polls.
+/// The blocks of a store.
 pub const BLOCKS: Request = Request("GET /holds?storeId={store}&kind=BLOCK&limit=1000");
-/// The stocktakes that a released phone polls.
+/// The stocktakes of a store.
 pub const STOCKTAKES: Request = Request("GET /stocktakes?storeId={store}&limit=1000");
-/// All lists that a released phone polls.
-pub const PHONE_LISTS: [Request; 4] = [PICK_LIST, DELIVERIES, BLOCKS, STOCKTAKES];
-/// The deliveries that a released agent polls.
-pub const INCOMING: Request = Request("GET /transfers?toStoreId={store}&status=SHIPPED&limit=2000");
-const CATALOG: Request = Request("GET /catalog?limit=2000");
 // Light agents send these two through the same functions as real ones.
 const HEARTBEAT: Request = Request("POST /stores/{store}/heartbeat");
-const EVENTS: Request = Request("POST /batch?details=true&modelVersion=10");
+const EVENTS: Request = Request("POST /batch?details=true&modelVersion=11");
 
 /// Requests that are sent once at start-up, or by the SDK itself.
 const IGNORED_PATHS: [&str; 5] = ["/", "/whoami", "/cluster", "/livez", "/readyz"];
@@ -57,17 +52,13 @@ impl Request {
     }
 }
 
-/// A program in a store. Below model version 8, the current programs behave like the released ones.
+/// A program in a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Device {
     /// The store view.
     Phone,
     /// The store agent.
     Agent,
-    /// The store view of release 0.3.
-    ReleasedPhone,
-    /// The store agent of release 0.3.
-    ReleasedAgent,
 }
 
 impl Device {
@@ -75,8 +66,6 @@ impl Device {
         match self {
             Self::Phone => [&[STATUS, PHONE_COPY, DIRECTORY, COUNT_LIST][..], &PHONE_REREADS].concat(),
             Self::Agent => vec![STATUS, AGENT_COPY, HEARTBEAT, EVENTS],
-            Self::ReleasedPhone => [[STATUS, SNAPSHOT, FEED, STORE_CATALOG], PHONE_LISTS].concat(),
-            Self::ReleasedAgent => vec![STATUS, SNAPSHOT, FEED, CATALOG, INCOMING, HEARTBEAT, EVENTS],
         }
     }
 

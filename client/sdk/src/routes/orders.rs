@@ -3,8 +3,8 @@
 use holdfast_api::routes::{OrderRoute, RefundRoute};
 use holdfast_api::{
     CancelOrder, ChargebackReversal, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder,
-    NewOrderLines, NewRefund, NewReturn, Order, OrderDetails, OrderPicks, RefundDismissal, RefundRelease,
-    ReportPayment, ReportRefund, RerouteOrder,
+    NewOrderLines, NewRefund, NewReturn, Order, OrderPicks, RefundDismissal, RefundRelease, ReportPayment,
+    ReportRefund, RerouteOrder,
 };
 use holdfast_model::OrderId;
 
@@ -33,9 +33,9 @@ impl Client {
         self.get(&path(OrderRoute::Get, &[&order])).await
     }
 
-    /// Returns an order with its held refunds and each reporter's totals.
-    pub async fn order_details(&self, order: OrderId) -> Result<OrderDetails, Error> {
-        self.get(&path(OrderRoute::Get, &[&order])).await
+    /// The same as [`Self::get_order`].
+    pub async fn order_details(&self, order: OrderId) -> Result<Order, Error> {
+        self.get_order(order).await
     }
 
     /// Replaces an order's lines, which may name groups. After the payment of a deferred order, this moves its open units to
@@ -122,23 +122,19 @@ impl Client {
         &self,
         order: OrderId,
         body: &ChargebackReversal,
-    ) -> Result<OrderDetails, Error> {
+    ) -> Result<Order, Error> {
         let command = body.clone().into_command(order);
         self.execute(at(RefundRoute::ReverseChargeback, &[&order]), body, command).await
     }
 
     /// Makes a held refund due, or the amount in `body` in its place.
-    pub async fn release_refund(&self, order: OrderId, body: &RefundRelease) -> Result<OrderDetails, Error> {
+    pub async fn release_refund(&self, order: OrderId, body: &RefundRelease) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
         self.execute(at(RefundRoute::Release, &[&order]), body, command).await
     }
 
     /// Decides that a held refund is not owed.
-    pub async fn dismiss_refund(
-        &self,
-        order: OrderId,
-        body: &RefundDismissal,
-    ) -> Result<OrderDetails, Error> {
+    pub async fn dismiss_refund(&self, order: OrderId, body: &RefundDismissal) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
         self.execute(at(RefundRoute::Dismiss, &[&order]), body, command).await
     }

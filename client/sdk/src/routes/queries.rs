@@ -3,10 +3,7 @@
 
 use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, ReportRoute, StockRoute, TransferRoute};
 use holdfast_api::time::Timestamp;
-use holdfast_api::{
-    HoldList, MovementPage, OrderDetailsPage, OrderPage, OrdersAtRisk, RecordDetailsPage, Report,
-    RowDetailsPage, RowPage, TransferDetailsPage, TransferPage,
-};
+use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferPage};
 use holdfast_model::{Actor, Description, ItemId, Owner, Reference, StoreId};
 
 use crate::transport::url::{Url, path};
@@ -250,28 +247,13 @@ impl Client {
         self.get(&query.url().0).await
     }
 
-    /// Like [`Self::find_orders`], with held refunds and each reporter's totals.
-    pub async fn find_order_details(&self, query: &OrderQuery) -> Result<OrderDetailsPage, Error> {
-        self.get(&query.url().0).await
-    }
-
     /// Returns a page of transfers and expected deliveries, in creation order.
     pub async fn find_transfers(&self, query: &TransferQuery) -> Result<TransferPage, Error> {
         self.get(&query.url().0).await
     }
 
-    /// Like [`Self::find_transfers`], with versions and each reporter's totals.
-    pub async fn find_transfer_details(&self, query: &TransferQuery) -> Result<TransferDetailsPage, Error> {
-        self.get(&query.url().0).await
-    }
-
     /// Returns a page of ledger records, oldest first. A page can be short or empty and still have a `next`.
     pub async fn find_movements(&self, query: &MovementQuery) -> Result<MovementPage, Error> {
-        self.get(&query.url().0).await
-    }
-
-    /// Like [`Self::find_movements`], with the row's sellable quantity after each movement.
-    pub async fn find_movement_details(&self, query: &MovementQuery) -> Result<RecordDetailsPage, Error> {
         self.get(&query.url().0).await
     }
 
@@ -301,11 +283,6 @@ impl Client {
 
     /// Returns a page of a store's rows, in creation order.
     pub async fn find_rows(&self, store: &StoreId, query: &RowQuery) -> Result<RowPage, Error> {
-        self.find_row_details(store, query).await.map(Into::into)
-    }
-
-    /// Like [`Self::find_rows`], with the state of a store that is not open.
-    pub async fn find_row_details(&self, store: &StoreId, query: &RowQuery) -> Result<RowDetailsPage, Error> {
         let url = Url(path(StockRoute::ListByStore, &[store]))
             .with("prefix", query.prefix.as_ref())
             .with("contains", query.contains.as_ref())

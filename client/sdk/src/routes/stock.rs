@@ -3,7 +3,7 @@
 use holdfast_api::routes::{MovementRoute, ReversalRoute, StockRoute};
 use holdfast_api::{
     Adjustment, Count, MovementPage, NewCount, NewReceipt, NewReversal, NewRow, NewSale, NewSku, Receive,
-    Retire, Row, RowDetails, RowPolicy, Run, Sale,
+    Retire, Row, RowPolicy, Run, Sale,
 };
 use holdfast_model::{Command, ItemId, RunId, StoreId};
 use serde_json::Value;
@@ -30,11 +30,6 @@ impl Client {
 
     /// Returns a stock row.
     pub async fn row(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        self.get(&path(StockRoute::Get, &[store, item])).await
-    }
-
-    /// Like [`Self::row`], with the state of a store that is not open.
-    pub async fn row_details(&self, store: &StoreId, item: &ItemId) -> Result<RowDetails, Error> {
         self.get(&path(StockRoute::Get, &[store, item])).await
     }
 

@@ -2,8 +2,7 @@
 
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
-    TransferReceipt,
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
 };
 use holdfast_model::TransferId;
 
@@ -29,7 +28,7 @@ impl Client {
         &self,
         transfer: TransferId,
         body: &holdfast_api::RequestShipment,
-    ) -> Result<TransferDetails, Error> {
+    ) -> Result<Transfer, Error> {
         let command = body.clone().into_command(transfer);
         self.execute(at(holdfast_api::routes::TransferRequestRoute::Ship, &[&transfer]), body, command).await
     }
@@ -39,9 +38,9 @@ impl Client {
         self.get(&path(TransferRoute::Get, &[&transfer])).await
     }
 
-    /// Returns a transfer or delivery with its version and each reporter's totals.
-    pub async fn transfer_details(&self, transfer: TransferId) -> Result<TransferDetails, Error> {
-        self.get(&path(TransferRoute::Get, &[&transfer])).await
+    /// The same as [`Self::get_transfer`].
+    pub async fn transfer_details(&self, transfer: TransferId) -> Result<Transfer, Error> {
+        self.get_transfer(transfer).await
     }
 
     /// Records the arrival of all or part of the units in transit, or of more with `allow_excess`.

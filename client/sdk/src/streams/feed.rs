@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::TryStreamExt;
 use futures_util::stream::{self, Stream};
-use holdfast_api::{Cursor, ErrorCode, FeedLine, MovementDetails, Problem, Record, order_event_name};
+use holdfast_api::{Cursor, ErrorCode, FeedLine, Movement, Problem, Record, order_event_name};
 use holdfast_model::{ItemId, OrderEventKind, Signal, StoreId};
 use serde_json::Value;
 
@@ -56,7 +56,7 @@ impl FeedEvent {
     }
 }
 
-/// An item of the feed stream, with the fields that [`Record`] lacks.
+/// An item of the feed stream, with two fields of its movement beside it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FeedEventDetails {
@@ -67,9 +67,6 @@ pub struct FeedEventDetails {
     /// `TILL`, `STAFF` or `SYSTEM`, for a movement whose report named its reporter.
     pub reporter: Option<String>,
 }
-
-/// A movement's `sellable` and `reporter`.
-type AddedFields = (Option<i64>, Option<String>);
 
 /// Why the feed failed.
 #[derive(Debug, thiserror::Error)]
@@ -150,19 +147,28 @@ impl Client {
         filter: &FeedFilter,
         signals: &[Signal],
     ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
-        self.subscribe_with_details(after, filter, signals).map_ok(|details| details.event)
+        let mut query = query(filter);
+        query.extend(signals.iter().map(|signal| parameter("signal", signal.name())));
+        self.follow_feed(after, query)
     }
 
-    /// Like [`Client::subscribe_to_signals`], and also delivers the sellable quantity after each movement.
+    /// Like [`Client::subscribe_to_signals`], with each movement's `sellable` and `reporter` beside the event.
     pub fn subscribe_with_details(
         &self,
         after: Option<Cursor>,
         filter: &FeedFilter,
         signals: &[Signal],
     ) -> impl Stream<Item = Result<FeedEventDetails, FeedError>> + Unpin + use<> {
-        let mut query = query(filter);
-        query.extend(signals.iter().map(|signal| parameter("signal", signal.name())));
-        self.follow_feed(after, query)
+        self.subscribe_to_signals(after, filter, signals).map_ok(|event| {
+            let (sellable, reporter) = match &event {
+                FeedEvent::Record { record, .. } => match record.as_ref() {
+                    Record::Movement(movement) => (movement.sellable, movement.reporter.clone()),
+                    Record::Order(_) => (None, None),
+                },
+                FeedEvent::Bookmark { .. } => (None, None),
+            };
+            FeedEventDetails { event, sellable, reporter }
+        })
     }
 
     /// Like [`Client::subscribe`], but delivers only order events: those of the whole chain, or those that a key for only `store`
@@ -176,14 +182,14 @@ impl Client {
         let mut query =
             query(&FeedFilter { stores: Vec::from_iter(store.cloned()), items: Vec::new(), kinds });
         query.extend(store.map(|_| parameter("restricted", "true")));
-        self.follow_feed(after, query).map_ok(|details| details.event)
+        self.follow_feed(after, query)
     }
 
     fn follow_feed(
         &self,
         after: Option<Cursor>,
         query: String,
-    ) -> impl Stream<Item = Result<FeedEventDetails, FeedError>> + Unpin + use<> {
+    ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
         let subscription = Subscription {
             connection: Connection::new(self.clone(), IDLE_TIMEOUT, Encoding::Plain),
             is_filtered: !query.is_empty(),
@@ -205,19 +211,18 @@ fn query(filter: &FeedFilter) -> String {
     stores.chain(items).chain(kinds).collect()
 }
 
-/// Parses a line and its movement's added fields. `Record` is untagged, which makes serde buffer all its fields, so the usual line is
+/// Parses a line. `Record` is untagged, which makes serde buffer all its fields, so the usual line is
 /// tried without it first.
-fn parse(line: &[u8]) -> serde_json::Result<(FeedLine, AddedFields)> {
+fn parse(line: &[u8]) -> serde_json::Result<FeedLine> {
     #[derive(serde::Deserialize)]
     struct MovementLine {
         cursor: Cursor,
-        record: MovementDetails,
+        record: Movement,
     }
-    let Ok(MovementLine { cursor, mut record }) = serde_json::from_slice(line) else {
-        return Ok((serde_json::from_slice(line)?, (None, None)));
+    let Ok(MovementLine { cursor, record }) = serde_json::from_slice(line) else {
+        return serde_json::from_slice(line);
     };
-    let added = (record.sellable, record.reporter.take());
-    Ok((FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record.into())), error: None }, added))
+    Ok(FeedLine { cursor: Some(cursor), record: Some(Record::Movement(record)), error: None })
 }
 
 struct Subscription {
@@ -233,7 +238,7 @@ struct Subscription {
 
 /// The result of processing one line of the feed.
 enum LineOutcome {
-    Event(FeedEventDetails),
+    Event(FeedEvent),
     /// The line has already been delivered.
     Duplicate,
     /// The stream from this node is unusable, for the given reason. The subscription fails over.
@@ -242,7 +247,7 @@ enum LineOutcome {
 }
 
 impl Subscription {
-    async fn next(&mut self) -> Option<Result<FeedEventDetails, FeedError>> {
+    async fn next(&mut self) -> Option<Result<FeedEvent, FeedError>> {
         while !self.is_over {
             match self.step().await {
                 Ok(Some(event)) => return Some(Ok(event)),
@@ -256,13 +261,13 @@ impl Subscription {
         None
     }
 
-    async fn step(&mut self) -> Result<Option<FeedEventDetails>, FeedError> {
+    async fn step(&mut self) -> Result<Option<FeedEvent>, FeedError> {
         let Some(lines) = &mut self.connection.lines else {
             let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
             return self.connection.connect(&(after + &self.query)).await.map(|()| None);
         };
         let outcome = match lines.next_with(parse).await {
-            Ok(Some((line, added))) => self.handle_line(line, added),
+            Ok(Some(line)) => self.handle_line(line),
             Ok(None) => LineOutcome::Broken("the stream has ended".to_owned()),
             Err(detail) => LineOutcome::Broken(detail),
         };
@@ -277,7 +282,7 @@ impl Subscription {
         }
     }
 
-    fn handle_line(&mut self, line: FeedLine, (sellable, reporter): AddedFields) -> LineOutcome {
+    fn handle_line(&mut self, line: FeedLine) -> LineOutcome {
         let (cursor, record) = match line {
             FeedLine { error: Some(problem), .. } => {
                 return self
@@ -312,7 +317,7 @@ impl Subscription {
             Some(record) => FeedEvent::Record { cursor, record: Box::new(record) },
             None => FeedEvent::Bookmark { cursor },
         };
-        LineOutcome::Event(FeedEventDetails { event, sellable, reporter })
+        LineOutcome::Event(event)
     }
 }
 

@@ -2,13 +2,11 @@
 
 use std::collections::VecDeque;
 
-use futures_util::TryStreamExt;
 use futures_util::stream::{self, Stream};
 use holdfast_api::routes::{MovementRoute, OrderRoute, RegistryRoute, StockRoute};
 use holdfast_api::{
-    CatalogItem, CatalogPage, DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterPage,
-    MovementPage, Order, OrderPage, Record, RecordDetails, RecordDetailsPage, Row, RowDetails,
-    RowDetailsPage, RowPage, Subscription, SubscriptionDetails, SubscriptionDetailsPage,
+    CatalogItem, CatalogPage, DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row,
+    RowPage, Subscription, SubscriptionPage,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
@@ -41,13 +39,6 @@ impl Paged for RowPage {
     }
 }
 
-impl Paged for RowDetailsPage {
-    type Record = RowDetails;
-    fn split(self) -> (Vec<RowDetails>, Option<u64>) {
-        (self.rows, self.next)
-    }
-}
-
 impl Paged for MovementPage {
     type Record = Record;
     fn split(self) -> (Vec<Record>, Option<u64>) {
@@ -69,23 +60,16 @@ impl Paged for CatalogPage {
     }
 }
 
-impl Paged for RecordDetailsPage {
-    type Record = RecordDetails;
-    fn split(self) -> (Vec<RecordDetails>, Option<u64>) {
-        (self.movements, self.next)
-    }
-}
-
-impl Paged for SubscriptionDetailsPage {
-    type Record = SubscriptionDetails;
-    fn split(self) -> (Vec<SubscriptionDetails>, Option<u64>) {
+impl Paged for SubscriptionPage {
+    type Record = Subscription;
+    fn split(self) -> (Vec<Subscription>, Option<u64>) {
         (self.subscriptions, self.next)
     }
 }
 
-impl Paged for DeadLetterDetailsPage {
-    type Record = DeadLetterDetails;
-    fn split(self) -> (Vec<DeadLetterDetails>, Option<u64>) {
+impl Paged for DeadLetterPage {
+    type Record = DeadLetter;
+    fn split(self) -> (Vec<DeadLetter>, Option<u64>) {
         (self.dead_letters, self.next)
     }
 }
@@ -99,27 +83,14 @@ impl Client {
 
     /// Streams the oversold rows of all of the caller's stores.
     pub fn oversold_rows(&self) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.oversold_row_details().map_ok(Row::from)
-    }
-
-    /// Like [`Self::oversold_rows`], with the states of the stores that are not open.
-    pub fn oversold_row_details(&self) -> impl Stream<Item = Result<RowDetails, Error>> + Unpin + use<> {
         let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListOversold, &[]));
-        self.pages::<RowDetailsPage>(path, "after", None)
+        self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.row_details_of_item(item).map_ok(Row::from)
-    }
-
-    /// Like [`Self::rows_of_item`], with the states of the stores that are not open.
-    pub fn row_details_of_item(
-        &self,
-        item: &ItemId,
-    ) -> impl Stream<Item = Result<RowDetails, Error>> + Unpin + use<> {
         let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListByItem, &[item]));
-        self.pages::<RowDetailsPage>(path, "after", None)
+        self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams orders in the order they were placed. `status` takes the values of [`crate::OrderQuery::status`].
@@ -146,20 +117,11 @@ impl Client {
         store: Option<&StoreId>,
         with_secrets: bool,
     ) -> impl Stream<Item = Result<Subscription, Error>> + Unpin + use<> {
-        self.subscriptions_with_details(store, with_secrets).map_ok(Subscription::from)
-    }
-
-    /// Like [`Self::subscriptions`], and also tells which ones get order events.
-    pub fn subscriptions_with_details(
-        &self,
-        store: Option<&StoreId>,
-        with_secrets: bool,
-    ) -> impl Stream<Item = Result<SubscriptionDetails, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let secrets = if with_secrets { "&secrets=1" } else { "" };
         let path =
             format!("{}?limit={PAGE_SIZE}{store}{secrets}", path(RegistryRoute::ListSubscriptions, &[]));
-        self.pages::<SubscriptionDetailsPage>(path, "after", None)
+        self.pages::<SubscriptionPage>(path, "after", None)
     }
 
     /// Returns a page of dead letters, oldest first, optionally of one store. `after` is the `next` of the previous page.
@@ -172,23 +134,6 @@ impl Client {
         after: Option<u64>,
         limit: usize,
     ) -> Result<DeadLetterPage, Error> {
-        let page = self.dead_letter_details_page(store, after, limit).await?;
-        Ok(DeadLetterPage {
-            dead_letters: page.dead_letters.into_iter().map(DeadLetter::from).collect(),
-            next: page.next,
-        })
-    }
-
-    /// Like [`Self::dead_letter_page`], with the letters' stored causes.
-    ///
-    /// # Errors
-    /// See [`Error`].
-    pub async fn dead_letter_details_page(
-        &self,
-        store: Option<&StoreId>,
-        after: Option<u64>,
-        limit: usize,
-    ) -> Result<DeadLetterDetailsPage, Error> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let after = after.map(|after| format!("&after={after}")).unwrap_or_default();
         self.get(&format!("{}?limit={limit}{store}{after}", path(RegistryRoute::ListLetters, &[]))).await
@@ -199,16 +144,8 @@ impl Client {
         &self,
         status: Option<&str>,
     ) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
-        self.dead_letters_with_details(status).map_ok(DeadLetter::from)
-    }
-
-    /// Like [`Self::dead_letters`], with the letters' stored causes.
-    pub fn dead_letters_with_details(
-        &self,
-        status: Option<&str>,
-    ) -> impl Stream<Item = Result<DeadLetterDetails, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<DeadLetterDetailsPage>(
+        self.pages::<DeadLetterPage>(
             format!("{}?limit={SMALL_PAGE_SIZE}{status}", path(RegistryRoute::ListLetters, &[])),
             "after",
             None,
@@ -223,19 +160,9 @@ impl Client {
         store: Option<&StoreId>,
         item: Option<&ItemId>,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
-        self.movements_with_details(after, store, item).map_ok(|details| details.record)
-    }
-
-    /// Like [`Self::movements`], with the row's sellable quantity after each movement.
-    pub fn movements_with_details(
-        &self,
-        after: u64,
-        store: Option<&StoreId>,
-        item: Option<&ItemId>,
-    ) -> impl Stream<Item = Result<RecordDetails, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let item = item.map(|item| parameter("itemId", item.as_str())).unwrap_or_default();
-        self.pages::<RecordDetailsPage>(
+        self.pages::<MovementPage>(
             format!("{}?limit={PAGE_SIZE}{store}{item}", path(MovementRoute::List, &[])),
             "after",
             Some(after),
@@ -260,16 +187,6 @@ impl Client {
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
         let path = format!("{}?limit={page_size}", path(MovementRoute::History, &[store, item]));
         self.pages::<MovementPage>(path, "before", None)
-    }
-
-    /// Like [`Self::history`], with the row's sellable quantity after each movement.
-    pub fn history_with_details(
-        &self,
-        store: &StoreId,
-        item: &ItemId,
-    ) -> impl Stream<Item = Result<RecordDetails, Error>> + Unpin + use<> {
-        let path = format!("{}?limit={PAGE_SIZE}", path(MovementRoute::History, &[store, item]));
-        self.pages::<RecordDetailsPage>(path, "before", None)
     }
 
     fn pages<P: Paged>(

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::{BatchCommand, DeadLetterDetails, MAX_BATCH_COMMANDS, Problem};
+use holdfast_api::{BatchCommand, DeadLetter, MAX_BATCH_COMMANDS, Problem};
 use holdfast_sdk::model::{
     CauseCode, Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, LetterCause,
     LetterKind, Reason, Refusal, StoreId, letter_id, notice_id,
@@ -126,7 +126,7 @@ impl Letter {
     ///
     /// # Errors
     /// Fails if the letter's ID, store ID or body is invalid.
-    pub fn failed_again(letter: &DeadLetterDetails, failure: &Failure) -> Result<Self, Error> {
+    pub fn failed_again(letter: &DeadLetter, failure: &Failure) -> Result<Self, Error> {
         let invalid_id = |error: IdError| Error::Protocol(error.to_string());
         let direction = if letter.is_from_store() { Direction::FromStore } else { Direction::ToStore };
         let store = StoreId::new(&letter.store_id).map_err(invalid_id)?;

@@ -39,8 +39,7 @@ pub fn text(counters: &Counters, times: &Histogram, gauges: &Gauges) -> String {
     out.gauge("holdfast_order_ready", "Whether the service is ready.", u64::from(gauges.ready));
     out.gauge("holdfast_order_requests", "Requests in flight.", gauges.requests);
     out.gauge("holdfast_order_refunds_failing", "Refunds whose last attempt failed.", gauges.refunds_failing);
-    out.histograms("holdfast_order_request_seconds", "Request duration, for all outcomes.")
-        .seconds(&[], times);
+    out.histograms("holdfast_order_request_seconds", "Request duration, for all outcomes.").value(&[], times);
     holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()

@@ -4,7 +4,7 @@
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
-    DeadLetterDetails, DeadLetterDetailsPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
+    DeadLetter, DeadLetterPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
 };
 use holdfast_sdk::model::{
     self, CauseCode, DeadLetterId, Direction, LetterCause, LetterKind, LetterStatus, StoreId, SubscriptionId,
@@ -124,7 +124,7 @@ impl Registry {
 
     /// Lists the subscriptions with their secrets, optionally of one store.
     pub async fn subscriptions(&self, store: Option<&StoreId>) -> Result<Vec<Subscription>, Error> {
-        let found = self.0.subscriptions_with_details(store, true);
+        let found = self.0.subscriptions(store, true);
         found.map(|one| subscription(one?)).try_collect().await
     }
 
@@ -149,18 +149,18 @@ impl Registry {
         store: Option<&StoreId>,
         after: Option<u64>,
         limit: usize,
-    ) -> Result<DeadLetterDetailsPage, Error> {
-        self.0.dead_letter_details_page(store, after, limit).await
+    ) -> Result<DeadLetterPage, Error> {
+        self.0.dead_letter_page(store, after, limit).await
     }
 
     /// Streams the dead letters that are marked to be retried.
-    pub fn requeued(&self) -> impl Stream<Item = Result<DeadLetterDetails, Error>> + Unpin + use<> {
-        self.0.dead_letters_with_details(Some(letter_status_name(LetterStatus::Requeued)))
+    pub fn requeued(&self) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
+        self.0.dead_letters(Some(letter_status_name(LetterStatus::Requeued)))
     }
 
     /// Fetches the dead letter with this ID from the cluster.
-    pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetterDetails, Error> {
-        self.0.dead_letter_details(id).await
+    pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetter, Error> {
+        self.0.get_dead_letter(id).await
     }
 
     /// Whether the cluster has the dead letter that marks the subscription as disabled.
@@ -199,7 +199,7 @@ fn invalid_id(error: model::IdError) -> Error {
     Error::Protocol(error.to_string())
 }
 
-fn subscription(body: holdfast_api::SubscriptionDetails) -> Result<Subscription, Error> {
+fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error> {
     let secrets = body.secrets.unwrap_or_default();
     let secrets = secrets.iter().map(|secret| Secret::from_stored(secret.reveal()).map_err(Error::Protocol));
     Ok(Subscription {

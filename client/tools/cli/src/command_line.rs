@@ -207,7 +207,7 @@ pub enum Command {
     ///
     /// Example: holdfast undo RUN --dry-run
     Undo(undo::Undo),
-    /// Export rows, movements, open holds, the catalog, stores or open transfers as CSV, JSON Lines or Parquet
+    /// Export rows, movements, open holds, the catalog, stores or open transfers as CSV, xlsx, JSON Lines or Parquet
     ///
     /// Rows and holds come from a consistent snapshot at one sequence number.
     Export(export::Export),

@@ -384,11 +384,6 @@ export const warnings = messages({
     es: "La tienda nueva “{store}” solo difiere de la existente “{existing}” en mayúsculas o puntuación. Si son la misma, corrija el archivo.",
     pt: "A loja nova “{store}” só difere da existente “{existing}” em maiúsculas ou pontuação. Se são a mesma, corrija o arquivo.",
   },
-  stores_not_compared: {
-    en: "The new stores could not be compared with the existing ones. Check their spelling.",
-    es: "No se pudieron comparar las tiendas nuevas con las existentes. Revise cómo están escritas.",
-    pt: "Não foi possível comparar as lojas novas com as existentes. Confira a grafia.",
-  },
   open_stocktake: {
     en: "The stocktake “{stocktake}” in “{store}” is not posted yet. This file's quantities replace its earlier counts of the same items.",
     es: "El inventario “{stocktake}” de “{store}” aún no se aplicó. Las cantidades de este archivo reemplazan sus conteos anteriores de los mismos artículos.",
@@ -403,11 +398,6 @@ export const warnings = messages({
     en: "The file has new items, and lacks some that have stock. If an item only has a new id, merge the two afterwards, so that its stock is not counted twice.",
     es: "El archivo tiene artículos nuevos y le faltan otros con stock. Si un artículo solo cambió de ID, unifique luego los dos para no contar su stock dos veces.",
     pt: "O arquivo tem itens novos e não tem outros com estoque. Se um item só mudou de ID, unifique os dois depois, para não contar o estoque duas vezes.",
-  },
-  details_need_version: {
-    en: "Categories, suppliers, attributes and costs are left out. Ask your administrator to finish updating Holdfast.",
-    es: "Se omiten las categorías, los proveedores, los atributos y los costos. Pida a su administrador que termine de actualizar Holdfast.",
-    pt: "Categorias, fornecedores, atributos e custos ficam de fora. Peça ao administrador que conclua a atualização do Holdfast.",
   },
   catalog_not_imported: {
     en: "The catalog cannot be changed, so the file's names, barcodes and other item details are left out.",

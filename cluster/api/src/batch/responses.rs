@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 use crate::catalog::CatalogItem;
 use crate::cluster::settings;
 use crate::holds::Hold;
-use crate::orders::OrderDetails;
+use crate::orders::Order;
 use crate::problem::Problem;
 use crate::stock::{Group, Row};
-use crate::transfers::TransferDetails;
+use crate::transfers::Transfer;
 
 /// The problem for an atomic batch that was not applied. `failures` has the position and the problem of each refused command.
 pub fn aborted_batch(failures: impl IntoIterator<Item = (usize, Problem)>) -> Problem {
@@ -80,9 +80,9 @@ pub enum ResponseBody {
     /// The hold after the command.
     Hold(Hold),
     /// The transfer after the command.
-    Transfer(TransferDetails),
+    Transfer(Transfer),
     /// The order after the command.
-    Order(OrderDetails),
+    Order(Order),
     /// Why the command was refused.
     Problem(Problem),
     /// The result of any other command.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use holdfast_model as model;
 use holdfast_model::{Config, Setting};
 
-use crate::wire::macros::bodies;
+use crate::wire::macros::closed_responses;
 
-bodies! {
+closed_responses! {
     /// A digest of the replicated state. Members at the same applied index have equal digests.
     Digest {
         /// The digest of all parts together.

@@ -4,13 +4,13 @@ use holdfast_model::{HoldKind, HoldStatus, HoldView};
 use serde::{Deserialize, Serialize};
 
 use crate::problem::{hold_kind_name, status_name};
-use crate::wire::macros::{bodies, extended_response};
+use crate::wire::macros::open_responses;
 use crate::wire::reported::ReportedTotals;
 use crate::wire::time::rfc3339;
 
-extended_response! {
+open_responses! {
     /// The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted.
-    HoldLine as "HoldLine" => OrderLine {
+    HoldLine {
         /// The store in which this line reserves stock.
         store_id: String,
         /// The item that this line reserves.
@@ -38,19 +38,17 @@ extended_response! {
         backordered: Option<u64>,
         /// When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
         /// For an order, the part of `reserved` that is set aside. Absent if none is.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         picked: Option<u64>,
-        ;
         /// For an order, the units whose hand-over `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
         #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
         reported: ReportedTotals,
     }
 }
 
-bodies! {
+open_responses! {
     /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
     Hold {
         /// The id that identifies this hold when it is confirmed, released or extended.
@@ -93,6 +91,7 @@ impl From<&HoldView> for Hold {
             backordered: None,
             expected_at: None,
             picked: None,
+            reported: ReportedTotals::default(),
             released: line.released,
             expired: line.expired,
         });

@@ -3,13 +3,13 @@
 use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
 
 use crate::stock::unless_default;
-use crate::wire::macros::{bodies, extended_response};
+use crate::wire::macros::open_responses;
 use crate::wire::time::rfc3339;
 use crate::{IncomingTransfer, Record};
 
-extended_response! {
+open_responses! {
     /// A ledger record of one change to one stock row.
-    Movement as "Movement" => MovementDetails {
+    Movement {
         /// The record's sequence number in the ledger.
         seq: u64,
         /// When it was committed, in RFC 3339. `seq` gives the order.
@@ -64,7 +64,6 @@ extended_response! {
         /// When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
         /// applies. A reversal has the time of its original.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         occurred_at: Option<String>,
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -129,7 +128,6 @@ extended_response! {
         /// The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         staff: Option<String>,
-        ;
         /// The row's sellable quantity after the movement. Absent on movements booked before release 0.6.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         sellable: Option<i64>,
@@ -139,7 +137,7 @@ extended_response! {
     }
 }
 
-bodies! {
+open_responses! {
     /// A page of ledger records.
     MovementPage {
         /// The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
@@ -147,6 +145,14 @@ bodies! {
         movements: Vec<Record>,
         /// The `after` value for the next page (`before` for an item's history), or null if there are no more records yet.
         next: Option<u64>,
+    }
+}
+
+impl MovementPage {
+    /// Converts a page of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
+    #[must_use]
+    pub fn of(records: &[model::Record], next: Option<u64>, version_10_after: Option<model::Seq>) -> Self {
+        Self { movements: records.iter().map(|record| Record::of(record, version_10_after)).collect(), next }
     }
 }
 
@@ -198,6 +204,8 @@ impl From<&model::Movement> for Movement {
                 .or_else(|| movement.cancels_transfer().then_some("TRANSFER_CANCELLED"))
                 .map(str::to_owned),
             run_id: tagged.run.map(|run| run.to_string()),
+            sellable: None,
+            reporter: movement.reporter().map(|reporter| reporter.name().to_owned()),
             staff: tagged.staff.as_ref().map(ToString::to_string),
             book_entry: tagged.book_entry,
             counted: tagged.count.map(|count| count.counted),
@@ -239,23 +247,13 @@ impl From<&model::Movement> for Movement {
     }
 }
 
-pub(super) fn reporter_name(movement: &model::Movement) -> Option<String> {
-    movement.reporter().map(|reporter| reporter.name().to_owned())
-}
-
-impl MovementDetails {
+impl Movement {
     /// Converts a movement of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
     #[must_use]
     pub fn of(movement: &model::Movement, version_10_after: Option<model::Seq>) -> Self {
-        Self {
-            sellable: movement.sellable(version_10_after),
-            reporter: reporter_name(movement),
-            ..Movement::from(movement).into()
-        }
+        Self { sellable: movement.sellable(version_10_after), ..movement.into() }
     }
-}
 
-impl Movement {
     /// Whether this is a book entry that agreed with the records, and got its movement only when a late fact or an undo needed it.
     /// It may follow later counts in the ledger.
     #[must_use]

@@ -71,7 +71,7 @@ pub struct OrderEvent {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(untagged)]
-#[allow(clippy::large_enum_variant, reason = "released programs match on the unboxed variants")]
+#[allow(clippy::large_enum_variant, reason = "most records are movements")]
 pub enum Record {
     /// A change of a stock row.
     Movement(Movement),
@@ -80,6 +80,15 @@ pub enum Record {
 }
 
 impl Record {
+    /// Converts a record of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
+    #[must_use]
+    pub fn of(record: &model::Record, version_10_after: Option<model::Seq>) -> Self {
+        match record {
+            model::Record::Movement(movement) => Self::Movement(Movement::of(movement, version_10_after)),
+            model::Record::Order(event) => Self::Order(event.into()),
+        }
+    }
+
     /// The record's sequence number in the ledger.
     #[must_use]
     pub const fn seq(&self) -> u64 {
@@ -153,10 +162,7 @@ impl From<&model::OrderEvent> for OrderEvent {
 
 impl From<&model::Record> for Record {
     fn from(record: &model::Record) -> Self {
-        match record {
-            model::Record::Movement(movement) => Self::Movement(Movement::from(movement)),
-            model::Record::Order(event) => Self::Order(OrderEvent::from(event)),
-        }
+        Self::of(record, None)
     }
 }
 

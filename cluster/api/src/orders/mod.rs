@@ -3,7 +3,6 @@
 mod filter;
 mod money;
 mod progress;
-mod refund_causes;
 mod requests;
 mod responses;
 pub(crate) mod routes;

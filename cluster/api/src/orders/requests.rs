@@ -548,16 +548,11 @@ pub(crate) fn amount_of(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::PayOrder;
 
     fn pay(outcome: &str, amount_minor: Option<u64>, currency: Option<&str>) -> Result<Command, String> {
-        let body = PayOrder {
-            payment_id: PaymentId::new("p1").unwrap(),
-            outcome: outcome.to_owned(),
-            amount_minor,
-            currency: currency.map(|code| code.parse().unwrap()),
-            reacquire: false,
-        };
+        let mut body = ReportPayment::succeeded(PaymentId::new("p1").unwrap());
+        body.outcome = outcome.to_owned();
+        (body.amount_minor, body.currency) = (amount_minor, currency.map(|code| code.parse().unwrap()));
         body.into_command(OrderId::from_uuid(Uuid::nil()))
     }
 

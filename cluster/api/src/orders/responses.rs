@@ -10,9 +10,9 @@ use holdfast_model::{
 use serde::{Deserialize, Serialize};
 
 use super::progress::{OrderCancellation, OrderEdit, ReadyStore};
-use crate::holds::{Hold, HoldLine, OrderLine};
+use crate::holds::{Hold, HoldLine};
 use crate::problem::{order_status_name, payment_state_name};
-use crate::wire::macros::{extended_response, open_responses};
+use crate::wire::macros::open_responses;
 use crate::wire::reported::{ReportedTotals, add_report};
 use crate::wire::time::rfc3339;
 
@@ -110,9 +110,9 @@ open_responses! {
     }
 }
 
-extended_response! {
+open_responses! {
     /// An order as the API returns it, with its lines and payments.
-    Order as "Order" => #[serde(remote = "Self")] OrderDetails {
+    Order {
         /// The id that identifies this order in request paths.
         order_id: String,
         /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
@@ -131,7 +131,7 @@ extended_response! {
         /// Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`.
         refund_due: bool,
         /// The ordered items and their quantities, one line per stock row.
-        lines: Vec<HoldLine> => Vec<OrderLine>,
+        lines: Vec<HoldLine>,
         /// The order's payments, in the order in which they were first reported.
         payments: Vec<Payment>,
         /// `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
@@ -180,7 +180,6 @@ extended_response! {
         /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         withdrawn_payments: Vec<String>,
-        ;
         /// The refunds that must not be paid until a person releases them. Absent if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         held_refunds: Vec<HeldRefund>,
@@ -190,9 +189,6 @@ extended_response! {
         /// True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         payment_due: bool,
-        /// By `payment_id`, why a payment became due for a refund as a whole. In JSON, it is that payment's `cause`.
-        #[serde(skip)]
-        refund_causes: BTreeMap<String, String>,
     }
 }
 
@@ -214,7 +210,13 @@ impl From<&OrderView> for Order {
         let backorders = detail.clone().flat_map(|detail| &detail.backorders);
         let waiting: BTreeMap<_, _> =
             backorders.map(|units| ((units.row.store.as_str(), units.row.item.as_str()), units)).collect();
-        for line in &mut hold.lines {
+        let tagged = detail.clone().map(|detail| &detail.tagged);
+        let mut totals = BTreeMap::<_, ReportedTotals>::new();
+        for report in tagged.clone().flat_map(|tagged| &tagged.reported) {
+            add_report(totals.entry(&report.row).or_default(), report);
+        }
+        for (line, view) in hold.lines.iter_mut().zip(&order.hold.lines) {
+            line.reported = totals.remove(&view.row).unwrap_or_default();
             let row = (line.store_id.as_str(), line.item_id.as_str());
             (line.returned, line.picked) = (returned.get(&row).copied(), picked.get(&row).copied());
             if let Some(units) = waiting.get(&row) {
@@ -225,13 +227,23 @@ impl From<&OrderView> for Order {
             store_id: store.to_string(),
             ready_at: rfc3339(*at),
         };
+        let causes = tagged.clone().flat_map(|tagged| &tagged.refund_causes);
+        let causes: BTreeMap<_, _> = causes.map(|(payment, cause)| (payment, cause)).collect();
         let payment = |payment: &PaymentView| Payment {
             idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
             partial: progress.deposits.contains(&payment.id),
             charged_back: progress.charged_back.contains(&payment.id),
+            cause: causes.get(&payment.id).map(|cause| cause.name().to_owned()),
             ..payment.into()
         };
-        let tagged = detail.clone().map(|detail| &detail.tagged);
+        let mut weights = BTreeMap::<_, Vec<_>>::new();
+        for (edit, line) in tagged.clone().flat_map(|tagged| &tagged.weights) {
+            weights.entry(edit.as_str()).or_default().push(line.clone());
+        }
+        let edits = progress.edits.iter().map(OrderEdit::from).map(|edit| OrderEdit {
+            weighed: units_of(&weights.remove(edit.edit_id.as_str()).unwrap_or_default()),
+            ..edit
+        });
         let refund = |refund: &model::Refund| {
             let mut caps = tagged.clone().flat_map(|tagged| &tagged.refund_caps);
             let cap = caps
@@ -278,39 +290,19 @@ impl From<&OrderView> for Order {
             committed_at: progress.committed_at.map(rfc3339),
             paid_at: detail.clone().find_map(|detail| detail.paid_at).map(rfc3339),
             metadata: progress.metadata.as_map().clone(),
-            edits: progress.edits.iter().map(OrderEdit::from).collect(),
+            edits: edits.collect(),
+            held_refunds: tagged
+                .clone()
+                .flat_map(|tagged| &tagged.held_refunds)
+                .map(HeldRefund::from)
+                .collect(),
+            has_other_stores: false,
+            payment_due: order.detail.is_some() && order.is_payment_due(),
             cancellations: progress.cancellations.iter().map(OrderCancellation::from).collect(),
             ready: progress.ready.iter().map(ready).collect(),
             reroute_group_id: progress.rerouting.as_ref().map(|rerouting| rerouting.group.to_string()),
             returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
         }
-    }
-}
-
-impl From<&OrderView> for OrderDetails {
-    fn from(order: &OrderView) -> Self {
-        let mut body = Self::from(Order::from(order));
-        let Some(detail) = &order.detail else { return body };
-        body.payment_due = order.is_payment_due();
-        let mut weights = BTreeMap::<_, Vec<_>>::new();
-        for (edit, line) in &detail.tagged.weights {
-            weights.entry(edit.as_str()).or_default().push(line.clone());
-        }
-        for edit in &mut body.edits {
-            edit.weighed = units_of(&weights.remove(edit.edit_id.as_str()).unwrap_or_default());
-        }
-        body.held_refunds = detail.tagged.held_refunds.iter().map(HeldRefund::from).collect();
-        let causes = detail.tagged.refund_causes.iter();
-        body.refund_causes =
-            causes.map(|(payment, cause)| (payment.to_string(), cause.name().to_owned())).collect();
-        let mut totals = BTreeMap::<_, ReportedTotals>::new();
-        for report in &detail.tagged.reported {
-            add_report(totals.entry(&report.row).or_default(), report);
-        }
-        for (line, view) in body.lines.iter_mut().zip(&order.hold.lines) {
-            line.reported = totals.remove(&view.row).unwrap_or_default();
-        }
-        body
     }
 }
 
@@ -329,7 +321,8 @@ impl From<&model::HeldRefund> for HeldRefund {
 
 /// A payment of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema), schemars(transform = super::refund_causes::describe))]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[non_exhaustive]
 #[serde(rename_all = "camelCase")]
 pub struct Payment {
     /// The payment provider's id for the payment.
@@ -351,6 +344,11 @@ pub struct Payment {
     /// Whether the buyer's bank has taken it back. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub charged_back: bool,
+    /// Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`,
+    /// `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent on records
+    /// from before release 0.6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
 }
 
 impl From<&PaymentView> for Payment {
@@ -363,19 +361,9 @@ impl From<&PaymentView> for Payment {
             idempotency_key: None,
             partial: false,
             charged_back: false,
+            cause: None,
         }
     }
-}
-
-/// A page of orders.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct OrderPage {
-    /// The orders, in creation order.
-    pub orders: Vec<Order>,
-    /// The `after` value for the next page, or null on the last page.
-    pub next: Option<u64>,
 }
 
 impl From<&model::Fulfillment> for Fulfillment {
@@ -467,19 +455,19 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
 }
 
 open_responses! {
-    /// A page of orders with all of their fields.
-    OrderDetailsPage {
+    /// A page of orders.
+    OrderPage {
         /// The orders, in creation order.
-        orders: Vec<OrderDetails>,
+        orders: Vec<Order>,
         /// The value of `after` for the next page, or null on the last page.
         next: Option<u64>,
     }
 }
 
-impl OrderDetailsPage {
+impl OrderPage {
     /// Creates a page.
     #[must_use]
-    pub const fn new(orders: Vec<OrderDetails>, next: Option<u64>) -> Self {
+    pub const fn new(orders: Vec<Order>, next: Option<u64>) -> Self {
         Self { orders, next }
     }
 }

@@ -44,7 +44,7 @@ fn integer_at(json: &[u8], error: &serde_json::Error) -> Option<Range<usize>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Adjust, NewHold, NewSku, RaiseModelVersion, ReceiveTransfer, Reserve, Settings};
+    use crate::{Adjustment, NewSku, NewSourcedHold, RaiseModelVersion, Reserve, Settings, TransferReceipt};
 
     fn status<T: DeserializeOwned>(json: &str) -> u16 {
         let Err(error) = serde_json::from_str::<T>(json) else { panic!("{json} is valid") };
@@ -62,12 +62,12 @@ mod tests {
                 let json = template.replace("QTY", qty);
                 assert_eq!(status::<Reserve>(&json), 422, "{json}");
             }
-            assert_eq!(status::<ReceiveTransfer>(&r#"{"qty": QTY }"#.replace("QTY", qty)), 422, "{qty}");
+            assert_eq!(status::<TransferReceipt>(&r#"{"qty": QTY }"#.replace("QTY", qty)), 422, "{qty}");
             for template in
                 [r#"{"lines":[{"storeId":"S1","itemId":"A","qty":QTY}]}"#, r#"{"lines":[["S1","A",QTY]]}"#]
             {
                 let json = template.replace("QTY", qty);
-                assert_eq!(status::<NewHold>(&json), 422, "{json}");
+                assert_eq!(status::<NewSourcedHold>(&json), 422, "{json}");
             }
         }
     }
@@ -75,8 +75,8 @@ mod tests {
     #[test]
     fn an_integer_that_overflows_its_field_is_422() {
         assert_eq!(status::<Reserve>(r#"{"qty":1,"ttlSeconds":-1}"#), 422);
-        assert_eq!(status::<Adjust>(r#"{"delta":9223372036854775808,"reason":"found"}"#), 422);
-        assert_eq!(status::<Adjust>("{\"reason\":\"caf\u{e9}\",\"delta\":9223372036854775808}"), 422);
+        assert_eq!(status::<Adjustment>(r#"{"delta":9223372036854775808,"reason":"found"}"#), 422);
+        assert_eq!(status::<Adjustment>("{\"reason\":\"caf\u{e9}\",\"delta\":9223372036854775808}"), 422);
         assert_eq!(status::<RaiseModelVersion>(r#"{"to":4294967296}"#), 422);
         assert_eq!(status::<Settings>(r#"{"maxTtlMs":-1}"#), 422);
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::post_url::read_post_url;
 use crate::ledger::signal_names;
-use crate::wire::macros::{extended_response, open_requests, open_responses};
+use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
 open_requests! {
@@ -75,9 +75,9 @@ pub struct NewDeadLetter {
     pub body_base64: String,
 }
 
-extended_response! {
+open_responses! {
     /// A webhook subscription, which has movements or order events posted to a URL.
-    Subscription as "Subscription" => SubscriptionDetails {
+    Subscription {
         /// The id that identifies this subscription in request paths.
         subscription_id: String,
         /// The store whose movements or order events are sent. With `orderEvents`, `*` means all stores.
@@ -92,7 +92,6 @@ extended_response! {
         /// If present, only movements with one of these signals are sent.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         signals: Vec<String>,
-        ;
         /// True if order events are sent instead of movements. Absent otherwise.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         order_events: bool,
@@ -110,10 +109,10 @@ open_responses! {
         warning: Option<String>,
     }
 
-    /// A page of subscriptions with all of their fields.
-    SubscriptionDetailsPage {
+    /// A page of subscriptions.
+    SubscriptionPage {
         /// The subscriptions, in creation order.
-        subscriptions: Vec<SubscriptionDetails>,
+        subscriptions: Vec<Subscription>,
         /// The `after` value for the next page, or null on the last page.
         next: Option<u64>,
     }
@@ -127,28 +126,17 @@ impl SubscriptionResult {
     }
 }
 
-impl SubscriptionDetailsPage {
+impl SubscriptionPage {
     /// Creates a page.
     #[must_use]
-    pub const fn new(subscriptions: Vec<SubscriptionDetails>, next: Option<u64>) -> Self {
+    pub const fn new(subscriptions: Vec<Subscription>, next: Option<u64>) -> Self {
         Self { subscriptions, next }
     }
 }
 
-/// A page of subscriptions.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct SubscriptionPage {
-    /// The subscriptions, in creation order.
-    pub subscriptions: Vec<Subscription>,
-    /// The `after` value for the next page, or null on the last page.
-    pub next: Option<u64>,
-}
-
-extended_response! {
+open_responses! {
     /// A message that could not be delivered.
-    DeadLetter as "DeadLetter" => DeadLetterDetails {
+    DeadLetter {
         /// The id that identifies this dead letter when it is read, requeued or deleted.
         dead_letter_id: String,
         /// The store that the message was addressed to or came from.
@@ -163,7 +151,6 @@ extended_response! {
         at: String,
         /// The message as base64.
         body_base64: String,
-        ;
         /// `FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(with = "Option<String>"))]
@@ -181,17 +168,6 @@ extended_response! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         code: Option<Code>,
     }
-}
-
-/// A page of dead letters.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct DeadLetterPage {
-    /// The dead letters, in creation order.
-    pub dead_letters: Vec<DeadLetter>,
-    /// The `after` value for the next page, or null on the last page.
-    pub next: Option<u64>,
 }
 
 /// Parses the names of signals.
@@ -266,6 +242,20 @@ impl NewDeadLetter {
 }
 
 impl Subscription {
+    /// The subscription that `body` creates, without its secret.
+    #[must_use]
+    pub fn requested(id: SubscriptionId, body: &NewFilteredSubscription) -> Self {
+        Self {
+            subscription_id: id.to_string(),
+            store_id: body.store_id.to_string(),
+            url: body.url.to_string(),
+            description: body.description.as_ref().map(ToString::to_string),
+            secrets: None,
+            signals: body.signals.clone(),
+            order_events: body.order_events,
+        }
+    }
+
     /// Converts the model's view, including the secrets only if `with_secrets` is set.
     #[must_use]
     pub fn of(view: &SubscriptionView, with_secrets: bool) -> Self {
@@ -276,47 +266,17 @@ impl Subscription {
             description: view.description.as_ref().map(ToString::to_string),
             secrets: with_secrets.then(|| view.secrets.clone()),
             signals: signal_names(view.signals),
+            order_events: false,
         }
     }
 }
 
 impl DeadLetter {
-    /// Whether the letter came from its store, rather than being a webhook message to it.
-    #[must_use]
-    pub fn is_from_store(&self) -> bool {
-        self.direction == direction_name(Direction::FromStore)
-    }
-
-    /// The letter's kind and cause, as far as its text shows them. [`DeadLetterDetails::summary`] has the stored ones.
-    #[must_use]
-    pub fn summary(&self) -> LetterSummary {
-        let id = self.dead_letter_id.parse().unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil()));
-        let direction = if self.is_from_store() { Direction::FromStore } else { Direction::ToStore };
-        LetterSummary::of(id, &self.store_id, direction, &self.reason, &self.body().unwrap_or_default())
-    }
-
-    /// Decodes the message.
-    ///
-    /// # Errors
-    /// Returns a message if `body_base64` is not valid base64.
-    pub fn body(&self) -> Result<Vec<u8>, String> {
-        decode_body(&self.body_base64)
-    }
-}
-
-impl DeadLetterDetails {
     /// Converts the model's view and summary of a letter.
     #[must_use]
     pub fn new(view: &DeadLetterView, summary: LetterSummary) -> Self {
         let LetterSummary { kind, cause, event_id, item_id, code, .. } = summary;
-        Self {
-            kind: Some(kind),
-            cause: Some(cause),
-            event_id,
-            item_id,
-            code,
-            ..DeadLetter::from(view).into()
-        }
+        Self { kind: Some(kind), cause: Some(cause), event_id, item_id, code, ..view.into() }
     }
 
     /// Whether the letter came from its store, rather than being a webhook message to it.
@@ -325,11 +285,19 @@ impl DeadLetterDetails {
         self.direction == direction_name(Direction::FromStore)
     }
 
-    /// The letter's kind and cause, and what it is about. If an older node has not stated them, they are read from the text.
+    /// The letter's kind and cause, and what it is about. If they are not stated, they are read from the text.
     #[must_use]
     pub fn summary(&self) -> LetterSummary {
         let (Some(kind), Some(cause)) = (self.kind, &self.cause) else {
-            return DeadLetter::from(self.clone()).summary();
+            let id = self.dead_letter_id.parse().unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil()));
+            let direction = if self.is_from_store() { Direction::FromStore } else { Direction::ToStore };
+            return LetterSummary::of(
+                id,
+                &self.store_id,
+                direction,
+                &self.reason,
+                &self.body().unwrap_or_default(),
+            );
         };
         let mut summary = LetterSummary::from(LetterCause::new(kind, CauseCode::default()));
         summary.cause.clone_from(cause);
@@ -362,6 +330,11 @@ impl From<&DeadLetterView> for DeadLetter {
             reason: view.reason.to_string(),
             at: rfc3339(view.at_utc),
             body_base64: STANDARD.encode(view.body.as_bytes()),
+            kind: None,
+            cause: None,
+            event_id: None,
+            item_id: None,
+            code: None,
         }
     }
 }
@@ -395,19 +368,19 @@ pub fn letter_status(name: &str) -> Result<LetterStatus, String> {
 }
 
 open_responses! {
-    /// A page of dead letters with all of their fields.
-    DeadLetterDetailsPage {
+    /// A page of dead letters.
+    DeadLetterPage {
         /// The dead letters, in creation order.
-        dead_letters: Vec<DeadLetterDetails>,
+        dead_letters: Vec<DeadLetter>,
         /// The value of `after` for the next page, or null on the last page.
         next: Option<u64>,
     }
 }
 
-impl DeadLetterDetailsPage {
+impl DeadLetterPage {
     /// Creates a page.
     #[must_use]
-    pub const fn new(dead_letters: Vec<DeadLetterDetails>, next: Option<u64>) -> Self {
+    pub const fn new(dead_letters: Vec<DeadLetter>, next: Option<u64>) -> Self {
         Self { dead_letters, next }
     }
 }
@@ -415,7 +388,6 @@ impl DeadLetterDetailsPage {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::NewSubscription;
 
     fn secret() -> Secret {
         format!("whsec_{}", "QUJD".repeat(8)).parse().unwrap()
@@ -435,7 +407,7 @@ mod tests {
         assert!(!shown(false).contains("secrets") && shown(true).contains(secret().reveal()));
         assert!(!format!("{:?}", Subscription::of(&view, true)).contains("QUJD"));
         let wrong = r#"{"storeId": "S1", "url": "http://a", "secret": "whsec_QUJD"}"#;
-        let error = serde_json::from_str::<NewSubscription>(wrong).unwrap_err().to_string();
+        let error = serde_json::from_str::<NewFilteredSubscription>(wrong).unwrap_err().to_string();
         assert!(error.contains("secret must be") && !error.contains("QUJD"), "{error}");
     }
 
@@ -443,9 +415,9 @@ mod tests {
     fn a_subscription_requires_a_valid_webhook_url() {
         let body =
             |url: &str| format!(r#"{{"storeId": "S1", "url": "{url}", "secret": "{}"}}"#, secret().reveal());
-        serde_json::from_str::<NewSubscription>(&body("http://[::1]:9/hook")).unwrap();
+        serde_json::from_str::<NewFilteredSubscription>(&body("http://[::1]:9/hook")).unwrap();
         for bad in ["http://[", "http://a:0/", "ftp://a"] {
-            let error = serde_json::from_str::<NewSubscription>(&body(bad)).unwrap_err().to_string();
+            let error = serde_json::from_str::<NewFilteredSubscription>(&body(bad)).unwrap_err().to_string();
             assert!(error.contains("url"), "{error}");
         }
     }

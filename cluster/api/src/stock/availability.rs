@@ -103,7 +103,6 @@ open_responses! {
         qty: u64,
         /// When they are expected, in RFC 3339. Absent if the sender stated no time.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
     }
 

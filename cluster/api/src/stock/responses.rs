@@ -5,7 +5,7 @@ use holdfast_model::{Inventory, ItemName, RowView, SignalBasis, StoreId, StoreRe
 use crate::stores::StoreEntry;
 
 use crate::transfers::IncomingTransfer;
-use crate::wire::macros::{extended_response, open_responses};
+use crate::wire::macros::open_responses;
 
 open_responses! {
     /// A store that has rows or a record.
@@ -76,9 +76,9 @@ impl StockedStore {
     }
 }
 
-extended_response! {
+open_responses! {
     /// The stock of one item in one store.
-    Row as "Row" => RowDetails {
+    Row {
         /// The store that keeps this stock.
         store_id: String,
         /// The item that this row counts.
@@ -144,7 +144,6 @@ extended_response! {
         /// The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         ranking_buffer: Option<u64>,
-        ;
         /// `PAUSED` or `CLOSED` if the store takes no new carts or orders, whatever `sellable` says. Absent if it is open. Only reads of
         /// a row and lists of rows have it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -152,39 +151,38 @@ extended_response! {
     }
 }
 
-extended_response! {
+open_responses! {
     /// A page of stock rows.
-    RowPage as "RowPage" => RowDetailsPage {
+    RowPage {
         /// The rows, in creation order.
-        rows: Vec<Row> => Vec<RowDetails>,
+        rows: Vec<Row>,
         /// The `after` value for the next page, or null on the last page.
         next: Option<u64>,
-        ;
         /// In the list of one store's rows, `PAUSED` or `CLOSED` if that store takes no new carts or orders. Otherwise absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         trading_state: Option<TradingState>,
     }
 }
 
-impl RowDetails {
+impl Row {
     /// Creates the body of a row whose store is in `state`.
     #[must_use]
     pub fn new(row: &RowView, state: TradingState) -> Self {
-        Self { trading_state: unless_open(state), ..Row::from(row).into() }
+        Self { trading_state: unless_open(state), ..row.into() }
     }
 }
 
-impl RowDetailsPage {
+impl RowPage {
     /// Creates a page of rows that may belong to several stores.
     #[must_use]
-    pub const fn new(rows: Vec<RowDetails>, next: Option<u64>) -> Self {
+    pub const fn new(rows: Vec<Row>, next: Option<u64>) -> Self {
         Self { rows, next, trading_state: None }
     }
 
     /// Creates a page of the rows of one store, which is in `state`.
     #[must_use]
     pub fn of_store(rows: &[RowView], state: TradingState, next: Option<u64>) -> Self {
-        let rows = rows.iter().map(|row| RowDetails::new(row, state)).collect();
+        let rows = rows.iter().map(|row| Row::new(row, state)).collect();
         Self { rows, next, trading_state: unless_open(state) }
     }
 }
@@ -220,6 +218,7 @@ impl From<&RowView> for Row {
             incoming: row.detail.incoming,
             low_stock_at: row.detail.low_stock_at,
             incoming_transfers: Vec::new(),
+            trading_state: None,
             preordered: Some(row.detail.preordered).filter(|&qty| qty > 0),
             signal_basis: unless_default(row.detail.signal_basis),
             planned_buffer: Some(row.detail.planned_buffer).filter(|&qty| qty > 0),

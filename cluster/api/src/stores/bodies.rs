@@ -78,7 +78,6 @@ open_responses! {
         silent_since: Option<String>,
         /// The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         complete_through: Option<String>,
         /// The number of undelivered events in its last heartbeat. Absent unless it is monitored.
         #[serde(default, skip_serializing_if = "Option::is_none")]

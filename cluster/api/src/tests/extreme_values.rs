@@ -1,10 +1,10 @@
 //! Tests that clients can read back extreme values, whichever release has stored or rendered them.
 
 use holdfast_model::{Command, Heartbeat, MAX_TOTAL, Refusal, RowKey, UtcMillis};
-use serde_json::{Value, from_value, json};
+use serde_json::{Value, json};
 
 use crate::time::{self, Timestamp};
-use crate::{BatchRequest, DatedQuantity, IncomingTransfer, Problem, Record, StoreStatus};
+use crate::{BatchRequest, Problem};
 
 const EARLIEST: &str = "0001-01-01T00:00:00.000Z";
 const LATEST: &str = "9999-12-31T23:59:59.999Z";
@@ -34,28 +34,6 @@ fn commands(list: &Value) -> Vec<Command> {
 fn every_time_is_rendered_within_the_years_1_to_9999() {
     for (stored, read) in stored_times() {
         assert_eq!(time::rfc3339(stored), read);
-    }
-}
-
-#[test]
-fn a_time_that_release_0_3_rendered_is_clamped_when_it_is_decoded() {
-    for (stored, read) in stored_times() {
-        let at = time::unclamped(stored);
-        // Each type ignores the members of the others.
-        let body = json!({
-            "expectedAt": at, "occurredAt": at, "completeThrough": at, "transferId": TRANSFER, "toStoreId": "S1", "qty": 1,
-            "storeId": "S1", "monitored": true, "silent": true, "duplicateAgents": false, "seq": 1, "at": LATEST,
-            "kind": "SOLD", "itemId": "A", "available": 0, "reserved": 0, "onHand": 0, "version": 1, "prevSeq": 0,
-        });
-        let Record::Movement(movement) = from_value(body.clone()).unwrap() else { panic!("not a movement") };
-        for decoded in [
-            movement.occurred_at,
-            from_value::<IncomingTransfer>(body.clone()).unwrap().expected_at,
-            from_value::<DatedQuantity>(body.clone()).unwrap().expected_at,
-            from_value::<StoreStatus>(body).unwrap().complete_through,
-        ] {
-            assert_eq!(decoded.as_deref(), Some(read), "{at}");
-        }
     }
 }
 

@@ -8,11 +8,10 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::{
-    AddMember, Adjust, AvailabilityQuery, BatchBody, BatchCommand, BatchRequest, CancelOrder, Count, Cursor,
+    AddMember, AvailabilityQuery, BatchBody, BatchCommand, BatchRequest, CancelOrder, Count, Cursor,
     EndBlock, Epoch, FeedLine, GroupStores, MAX_BATCH_COMMANDS, MAX_CALLS, MAX_COMMAND_BYTES, NewBlock,
-    NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHold, NewHoldLines, NewOrder, NewOrderLines,
-    NewReturn, NewShipment, NewSku, NewSourcedHold, NewSubscription, NewTransfer, PayOrder, PlaceOrder,
-    Problem, Receive, ReceiveTransfer, ReplaceOrderLines, ReportPayment, ReportRefund, Reserve, RowPolicy,
+    NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines, NewReturn,
+    NewShipment, NewSku, NewSourcedHold, Problem, Receive, ReportPayment, ReportRefund, Reserve, RowPolicy,
     SnapshotLine, TransferLeadership, WireAnswer, WireBatch, WireCall, WireCalls,
 };
 
@@ -61,17 +60,9 @@ fn read_as_all(bytes: &[u8]) {
         drop(within(factor, bytes, serde_json::from_slice::<T>));
     }
     read::<Reserve>(TYPED, bytes);
-    read::<NewHold>(TYPED, bytes);
     read::<NewSku>(TYPED, bytes);
-    read::<Adjust>(TYPED, bytes);
     read::<Count>(TYPED, bytes);
     read::<Receive>(TYPED, bytes);
-    read::<NewTransfer>(TYPED, bytes);
-    read::<ReceiveTransfer>(TYPED, bytes);
-    read::<PlaceOrder>(TYPED, bytes);
-    read::<ReplaceOrderLines>(TYPED, bytes);
-    read::<PayOrder>(TYPED, bytes);
-    read::<NewSubscription>(TYPED, bytes);
     read::<NewDeadLetter>(TREE, bytes);
     read::<AddMember>(TYPED, bytes);
     read::<TransferLeadership>(TYPED, bytes);
@@ -234,6 +225,6 @@ fn the_largest_requests_decode_within_their_memory_bounds() {
     within(TYPED * 2, &bytes, codec::decode_fast::<WireBatch>).unwrap();
     let line = r#"{"storeId":"a","itemId":"b","qty":1}"#;
     let hold = format!("{{\"lines\":[{}]}}", vec![line; 100_000].join(","));
-    within(TYPED, hold.as_bytes(), serde_json::from_slice::<NewHold>).unwrap();
+    within(TYPED, hold.as_bytes(), serde_json::from_slice::<NewSourcedHold>).unwrap();
     within(TYPED, hold.as_bytes(), serde_json::from_slice::<NewSourcedHold>).unwrap();
 }

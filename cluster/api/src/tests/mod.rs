@@ -1,8 +1,8 @@
 //! Tests that cover more than one API resource.
 
+mod commands;
 mod extreme_values;
 mod fuzz;
-mod supersets;
 
 use std::time::Duration;
 

@@ -3,13 +3,13 @@
 use holdfast_model::{Incoming, TransferView};
 
 use crate::problem::transfer_status_name;
-use crate::wire::macros::{extended_response, open_responses};
+use crate::wire::macros::open_responses;
 use crate::wire::reported::{ReportedTotals, add_report};
 use crate::wire::time::rfc3339;
 
-extended_response! {
+open_responses! {
     /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess.
-    Transfer as "Transfer" => TransferDetails {
+    Transfer {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
         /// `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request.
@@ -39,7 +39,6 @@ extended_response! {
         supplier: Option<String>,
         /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
         /// The block that the goods were shipped from. They are then not incoming.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -54,7 +53,6 @@ extended_response! {
         /// with `withReference`, while the ledger has it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
-        ;
         /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
@@ -66,7 +64,6 @@ extended_response! {
         reported: ReportedTotals,
         /// When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         created_at: Option<String>,
     }
 }
@@ -82,7 +79,6 @@ open_responses! {
         qty: u64,
         /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
     }
 
@@ -99,8 +95,16 @@ impl From<&TransferView> for Transfer {
     fn from(transfer: &TransferView) -> Self {
         let request = transfer.detail.tagged.requested.filter(|_| transfer.is_request());
         let is_open_request = request.is_some() && transfer.status == holdfast_model::TransferStatus::Shipped;
+        let mut reported = ReportedTotals::default();
+        for report in &transfer.detail.tagged.reported {
+            add_report(&mut reported, report);
+        }
         Self {
             transfer_id: transfer.transfer.to_string(),
+            version: transfer.detail.tagged.version,
+            requested_qty: transfer.detail.tagged.requested,
+            reported,
+            created_at: None,
             status: if is_open_request { "REQUESTED" } else { transfer_status_name(transfer.status) }
                 .to_owned(),
             item_id: transfer.item.to_string(),
@@ -136,18 +140,6 @@ impl From<&TransferView> for Transfer {
     }
 }
 
-impl From<&TransferView> for TransferDetails {
-    fn from(transfer: &TransferView) -> Self {
-        let mut body = Self::from(Transfer::from(transfer));
-        body.version = transfer.detail.tagged.version;
-        body.requested_qty = transfer.detail.tagged.requested;
-        for report in &transfer.detail.tagged.reported {
-            add_report(&mut body.reported, report);
-        }
-        body
-    }
-}
-
 impl From<&Incoming> for IncomingTransfer {
     fn from(incoming: &Incoming) -> Self {
         Self {
@@ -163,24 +155,6 @@ impl TransferPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(transfers: Vec<Transfer>, next: Option<u64>) -> Self {
-        Self { transfers, next }
-    }
-}
-
-open_responses! {
-    /// A page of transfers and expected deliveries with all of their fields.
-    TransferDetailsPage {
-        /// The transfers and expected deliveries, in creation order.
-        transfers: Vec<TransferDetails>,
-        /// The value of `after` for the next page, or null on the last page.
-        next: Option<u64>,
-    }
-}
-
-impl TransferDetailsPage {
-    /// Creates a page.
-    #[must_use]
-    pub const fn new(transfers: Vec<TransferDetails>, next: Option<u64>) -> Self {
         Self { transfers, next }
     }
 }

@@ -48,8 +48,8 @@ macro_rules! open_responses {
     };
 }
 
-/// Declares response bodies of the released API, which programs may construct.
-macro_rules! bodies {
+/// Declares response bodies that the node writes as struct literals.
+macro_rules! closed_responses {
     ($($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
         $(
             $(#[$doc])*
@@ -63,7 +63,7 @@ macro_rules! bodies {
     };
 }
 
-/// Declares request bodies of the released API, which programs may construct, so they cannot gain a field.
+/// Declares request bodies that are written as struct literals.
 macro_rules! closed_requests {
     ($($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
         $(
@@ -78,68 +78,4 @@ macro_rules! closed_requests {
     };
 }
 
-/// Declares a released response body, which cannot gain a field, and its open successor, which also has the fields after `;`. The node
-/// sends the successor, so both have its schema under the released name. `=>` gives a list of successors in place of a released list.
-macro_rules! extended_response {
-    (
-        $(#[$doc:meta])* $name:ident as $schema:literal => $(#[$own:meta])* $successor:ident {
-            $($(#[$field_doc:meta])* $field:ident: $type:ty $(=> $list:ty)?,)* ;
-            $($(#[$added_doc:meta])* $added:ident: $added_type:ty,)*
-        }
-    ) => {
-        $(#[$doc])*
-        ///
-        #[doc = concat!("[`", stringify!($successor), "`] also has the fields that were added after release 0.4.")]
-        #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-        #[serde(rename_all = "camelCase")]
-        pub struct $name {
-            $($(#[$field_doc])* pub $field: $type,)*
-        }
-
-        $crate::wire::macros::open_responses! {
-            $(#[$doc])*
-            #[cfg_attr(feature = "openapi", schemars(rename = $schema))]
-            $(#[$own])*
-            $successor {
-                $($(#[$field_doc])* $field: extended_response!(@type $type $(, $list)?),)*
-                $($(#[$added_doc])* $added: $added_type,)*
-            }
-        }
-
-        impl From<$successor> for $name {
-            fn from(body: $successor) -> Self {
-                Self { $($field: extended_response!(@convert body.$field $(, $list)?),)* }
-            }
-        }
-
-        impl From<$name> for $successor {
-            fn from(body: $name) -> Self {
-                Self {
-                    $($field: extended_response!(@convert body.$field $(, $list)?),)*
-                    $($added: Default::default(),)*
-                }
-            }
-        }
-
-        #[cfg(feature = "openapi")]
-        impl schemars::JsonSchema for $name {
-            fn schema_name() -> std::borrow::Cow<'static, str> {
-                <$successor as schemars::JsonSchema>::schema_name()
-            }
-
-            fn schema_id() -> std::borrow::Cow<'static, str> {
-                <$successor as schemars::JsonSchema>::schema_id()
-            }
-
-            fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
-                <$successor as schemars::JsonSchema>::json_schema(generator)
-            }
-        }
-    };
-    (@type $type:ty) => { $type };
-    (@type $type:ty, $list:ty) => { $list };
-    (@convert $value:expr) => { $value };
-    (@convert $value:expr, $list:ty) => { $value.into_iter().map(Into::into).collect() };
-}
-
-pub(crate) use {bodies, closed_requests, extended_response, open_requests, open_responses};
+pub(crate) use {closed_requests, closed_responses, open_requests, open_responses};

@@ -8,7 +8,7 @@ use std::str::FromStr;
 
 use chrono::{DateTime, Datelike, NaiveDateTime};
 use holdfast_model::UtcMillis;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 const MS_PER_DAY: i64 = 86_400_000;
 
@@ -100,26 +100,6 @@ pub fn rfc3339(at: UtcMillis) -> String {
         return unclamped(at);
     }
     unclamped(at.readable())
-}
-
-/// Decodes a response's time that a request has stated. A node on release 0.3 writes it [`unclamped`].
-pub(crate) fn stated<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
-    let text = Option::<String>::deserialize(deserializer)?;
-    #[cfg(feature = "planted-bugs")]
-    if holdfast_model::planted::is(holdfast_model::planted::Bug::TimeBeyondYear9999) {
-        return Ok(text);
-    }
-    Ok(text.map(|text| exceeded_bound(&text).map_or(text, rfc3339)))
-}
-
-/// The end of the readable range beyond which the output of [`unclamped`] lies, if any.
-fn exceeded_bound(text: &str) -> Option<UtcMillis> {
-    let year = text.get(..text.len().checked_sub("-01-01T00:00:00.000Z".len())?)?;
-    match year.parse::<i64>().ok().filter(|_| text[year.len()..].starts_with('-'))? {
-        ..=0 => Some(UtcMillis::EARLIEST),
-        1..=9999 => None,
-        10_000.. => Some(UtcMillis::LATEST),
-    }
 }
 
 /// Like [`rfc3339`], but writes any year in full, which may not be RFC 3339. It is for input that is validated or hashed later.

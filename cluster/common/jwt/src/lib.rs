@@ -1,6 +1,6 @@
 //! JSON Web Keys, the verification of JWT signatures with them, and the proxy for reaching their issuer.
 //!
-//! The node uses this crate for access tokens, and the back office for ID tokens. Each validates the claims by its own rules.
+//! The node uses this crate for access tokens, and validates their claims itself. The back office uses only the proxy.
 
 pub mod jwk;
 pub mod jwks;

@@ -133,16 +133,6 @@ impl Family<'_> {
         self.0.push((labels.collect(), value.into()));
         self
     }
-
-    /// Writes a histogram of durations.
-    pub fn seconds(&mut self, labels: &[(&str, &str)], of: &Histogram) -> &mut Self {
-        self.value(labels, of)
-    }
-
-    /// Writes a histogram of sizes.
-    pub fn sizes(&mut self, labels: &[(&str, &str)], of: &Histogram) -> &mut Self {
-        self.value(labels, of)
-    }
 }
 
 impl From<&Histogram> for Sample {

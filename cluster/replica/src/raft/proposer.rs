@@ -226,7 +226,9 @@ impl<H: Host> Proposer<H> {
     }
 
     /// Proposes an entry that has no caller, and waits for its outcome. Returns false if openraft has stopped.
-    async fn write_own(&self, commands: Vec<Command>) -> bool {
+    async fn write_own(&self, mut commands: Vec<Command>) -> bool {
+        // Once records are archived, an entry without a look-up is refused.
+        commands.extend(self.lookups.run(&mut Vec::new()).await.map(Command::ArchiveLookup));
         let requests = commands.into_iter().map(|command| Request { command, key: None, actor: None });
         let (is_proposed, written) = self.write(self.proposal(requests.collect())).await;
         if is_proposed && !matches!(written.await, Ok(Ok(_))) {

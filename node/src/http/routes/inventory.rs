@@ -5,8 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
     Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, NewSale,
-    OrderDetailsPage, OrdersAtRisk, Problem, Release, Retire, RowDetails, RowDetailsPage, RowPolicy,
-    StockedStorePage,
+    OrderPage, OrdersAtRisk, Problem, Release, Retire, Row, RowPage, RowPolicy, StockedStorePage,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -90,7 +89,7 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
     let (found, last, state) = app.replica().read(look);
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
     match at_seq {
-        None => Ok(json(200, &RowDetails::new(&found, state))),
+        None => Ok(json(200, &Row::new(&found, state))),
         Some(seq) => super::ledger::row_at(&app, found, last, Seq(seq)).await,
     }
 }
@@ -113,8 +112,7 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
     })
     .await;
     let state = app.replica().read(|inventory| inventory.trading_state(&store));
-    page_response(&app, page.items.len(), move || RowDetailsPage::of_store(&page.items, state, page.next))
-        .await
+    page_response(&app, page.items.len(), move || RowPage::of_store(&page.items, state, page.next)).await
 }
 
 async fn stocked_stores(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -177,10 +175,7 @@ async fn rows_across_stores(app: &App, rows: Vec<RowView>, next: Option<u64>) ->
         .replica()
         .read(|inventory| rows.iter().map(|it| inventory.trading_state(&it.row.store)).collect());
     page_response(app, rows.len(), move || {
-        RowDetailsPage::new(
-            rows.iter().zip(states).map(|(row, state)| RowDetails::new(row, state)).collect(),
-            next,
-        )
+        RowPage::new(rows.iter().zip(states).map(|(row, state)| Row::new(row, state)).collect(), next)
     })
     .await
 }
@@ -191,7 +186,7 @@ async fn rows_across_stores(app: &App, rows: Vec<RowView>, next: Option<u64>) ->
 struct PageAtRisk {
     short_by: u64,
     #[serde(flatten)]
-    page: OrderDetailsPage,
+    page: OrderPage,
 }
 
 async fn orders_at_risk(

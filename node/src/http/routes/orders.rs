@@ -5,8 +5,8 @@ use axum::http::Uri;
 use holdfast_api::routes::{OrderRoute, RefundRoute};
 use holdfast_api::{
     CancelOrder, ChargebackReversal, CommitOrder, ErrorCode, ExtendOrder, NewChargeback, NewFulfillment,
-    NewOrder, NewOrderLines, NewRefund, NewReturn, OrderDetails, OrderDetailsPage, OrderPicks, Problem,
-    RefundDismissal, RefundRelease, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
+    NewOrder, NewOrderLines, NewRefund, NewReturn, Order, OrderPage, OrderPicks, Problem, RefundDismissal,
+    RefundRelease, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -123,7 +123,7 @@ pub async fn order_page<B: Serialize>(
     query: &OrderQuery<'_>,
     after: Option<u64>,
     limit: usize,
-    body: impl FnOnce(OrderDetailsPage) -> B + Send + 'static,
+    body: impl FnOnce(OrderPage) -> B + Send + 'static,
 ) -> HandlerResult {
     let page = read_orders(app, query, after, limit).await?;
     encode_orders(app, principal, page, body).await
@@ -156,12 +156,12 @@ async fn encode_orders<B: Serialize>(
     app: &App,
     principal: Principal,
     page: Page<OrderView, u64>,
-    body: impl FnOnce(OrderDetailsPage) -> B + Send + 'static,
+    body: impl FnOnce(OrderPage) -> B + Send + 'static,
 ) -> HandlerResult {
     let now = app.replica().cluster_time();
     page_response(app, page.items.iter().map(lines_of).sum(), move || {
         let orders = page.items.into_iter().map(|order| body_for(&principal, order, now)).collect();
-        body(OrderDetailsPage::new(orders, page.next))
+        body(OrderPage::new(orders, page.next))
     })
     .await
 }
@@ -184,13 +184,13 @@ async fn order(
 }
 
 /// The response body for an order, with only the caller's lines and its remaining time as of `now`.
-pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> OrderDetails {
+pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> Order {
     let (all_lines, is_payment_due) = (order.hold.lines.len(), order.is_payment_due());
     if let Some(stores) = principal.stores() {
         order.restrict_to(stores);
     }
     refresh_expiry(&mut order.hold, now);
-    let mut body = OrderDetails::from(&order);
+    let mut body = Order::from(&order);
     body.payment_due = is_payment_due;
     body.has_other_stores = order.hold.lines.len() < all_lines;
     body

@@ -5,9 +5,9 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    ALL_STORES, DeadLetter, DeadLetterDetails, DeadLetterDetailsPage, DeadLetterGroups, ErrorCode,
-    MAX_GROUPED_LETTERS, NewDeadLetter, NewFilteredSubscription, Problem, Retire, Subscription,
-    SubscriptionDetails, SubscriptionDetailsPage, SubscriptionResult, letter_status,
+    ALL_STORES, DeadLetter, DeadLetterGroups, DeadLetterPage, ErrorCode, MAX_GROUPED_LETTERS, NewDeadLetter,
+    NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, SubscriptionResult,
+    letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -114,11 +114,11 @@ async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
     if with_secrets {
         app.auth().secret_reads().write(&parts);
     }
-    page_response(&app, found.len(), move || SubscriptionDetailsPage::new(found, next)).await
+    page_response(&app, found.len(), move || SubscriptionPage::new(found, next)).await
 }
 
-fn details_of(inventory: &Inventory, view: &SubscriptionView, with_secrets: bool) -> SubscriptionDetails {
-    let mut details = SubscriptionDetails::from(Subscription::of(view, with_secrets));
+fn details_of(inventory: &Inventory, view: &SubscriptionView, with_secrets: bool) -> Subscription {
+    let mut details = Subscription::of(view, with_secrets);
     details.order_events = inventory.subscribes_to_orders(view.subscription);
     details
 }
@@ -201,8 +201,8 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     });
     let lines = letters.iter().map(|(letter, _)| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
     page_response(&app, lines, move || {
-        let letters = letters.into_iter().map(|(letter, summary)| DeadLetterDetails::new(&letter, summary));
-        DeadLetterDetailsPage::new(letters.collect(), next)
+        let letters = letters.into_iter().map(|(letter, summary)| DeadLetter::new(&letter, summary));
+        DeadLetterPage::new(letters.collect(), next)
     })
     .await
 }
@@ -243,5 +243,5 @@ async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> H
     let found = app.replica().read(|inventory| with_summary(inventory, inventory.dead_letter(letter)?));
     let unknown = || Problem::new(ErrorCode::UnknownDeadLetter, format!("there is no dead letter {letter}"));
     let (view, summary) = found.ok_or_else(unknown)?;
-    Ok(json(200, &DeadLetterDetails::new(&view, summary)))
+    Ok(json(200, &DeadLetter::new(&view, summary)))
 }

@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    ErrorCode, NewShipment, Problem, TransferCancellation, TransferChange, TransferClosure, TransferDetails,
-    TransferDetailsPage, TransferReceipt, time, transfer_status_name,
+    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferChange, TransferClosure,
+    TransferPage, TransferReceipt, time, transfer_status_name,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -116,7 +116,7 @@ async fn transfer_page(
             .await
     };
     page_response(app, page.items.len(), move || {
-        TransferDetailsPage::new(page.items.iter().map(TransferDetails::from).collect(), page.next)
+        TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)
     })
     .await
 }
@@ -160,12 +160,12 @@ async fn page_with_references(
 pub(super) async fn with_references(
     app: &App,
     transfers: Vec<(u64, TransferView)>,
-) -> Result<Vec<TransferDetails>, Problem> {
+) -> Result<Vec<Transfer>, Problem> {
     let mut from_ledger = app.references().get(app.replica(), &transfers).await?;
     let body = |(seq, mut transfer): (u64, TransferView)| {
         let kept = &mut transfer.detail.tagged.reference;
         *kept = kept.take().or(from_ledger.remove(&seq));
-        TransferDetails::from(&transfer)
+        Transfer::from(&transfer)
     };
     Ok(transfers.into_iter().map(body).collect())
 }
@@ -183,7 +183,7 @@ async fn transfer(
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
     principal.may_see_transfer(&found)?;
-    Ok(json(200, &TransferDetails::from(&found)))
+    Ok(json(200, &Transfer::from(&found)))
 }
 
 async fn on_transfer<B: DeserializeOwned>(

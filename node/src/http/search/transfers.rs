@@ -3,7 +3,7 @@
 use std::slice::from_ref;
 
 use holdfast_api::time::rfc3339;
-use holdfast_api::{Problem, TransferDetails, TransferDetailsPage};
+use holdfast_api::{Problem, Transfer, TransferPage};
 use holdfast_model::{Cause, Record, Reference, TransferFilter, TransferId, TransferView};
 use holdfast_replica::{LedgerKey, ScanOrder};
 
@@ -21,16 +21,16 @@ pub async fn search_transfers(
     app: &App,
     search: &Search,
     filter: &TransferFilter<'_>,
-) -> Result<TransferDetailsPage, Problem> {
+) -> Result<TransferPage, Problem> {
     let page = search.page(app, |window| examine(app, search, filter, window)).await?;
     let cursors = page.items.iter().map(|(cursor, _)| *cursor).collect();
     let times = times_of(app, cursors).await?;
     let bodies = page.items.iter().zip(times).map(|((_, transfer), time)| {
-        let mut body = TransferDetails::from(transfer);
+        let mut body = Transfer::from(transfer);
         body.created_at = time.map(rfc3339);
         body
     });
-    Ok(TransferDetailsPage::new(bodies.collect(), page.next))
+    Ok(TransferPage::new(bodies.collect(), page.next))
 }
 
 async fn examine(

@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterDetails, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire,
-    Subscription, SubscriptionResult,
+    DeadLetter, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire, Subscription,
+    SubscriptionResult,
 };
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 use serde_json::Value;
@@ -67,9 +67,9 @@ impl Client {
         self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
     }
 
-    /// Returns a dead letter with its stored cause.
-    pub async fn dead_letter_details(&self, letter: DeadLetterId) -> Result<DeadLetterDetails, Error> {
-        self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
+    /// The same as [`Self::get_dead_letter`].
+    pub async fn dead_letter_details(&self, letter: DeadLetterId) -> Result<DeadLetter, Error> {
+        self.get_dead_letter(letter).await
     }
 
     /// Returns the `limit` largest groups of dead letters with one cause and item, in one store or in all.

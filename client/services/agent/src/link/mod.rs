@@ -15,7 +15,7 @@ mod waiting;
 
 use std::time::Duration;
 
-use holdfast_api::DeadLetterDetails;
+use holdfast_api::DeadLetter;
 use tokio::task::JoinSet;
 
 pub use self::balances::{Balance, Balances};
@@ -39,11 +39,10 @@ async fn pause_after_failure() {
 }
 
 /// Visits the dead letters that the cluster has from this store.
-pub async fn visit_letters(app: &App, mut visit: impl FnMut(&DeadLetterDetails)) -> Result<(), String> {
+pub async fn visit_letters(app: &App, mut visit: impl FnMut(&DeadLetter)) -> Result<(), String> {
     let mut after = None;
     loop {
-        let page =
-            app.client.dead_letter_details_page(Some(&app.config.store), after, LETTERS_PER_PAGE).await;
+        let page = app.client.dead_letter_page(Some(&app.config.store), after, LETTERS_PER_PAGE).await;
         let page = page.map_err(|error| format!("cannot list the store's dead letters: {error}"))?;
         page.dead_letters.iter().filter(|letter| letter.is_from_store()).for_each(&mut visit);
         after = page.next;

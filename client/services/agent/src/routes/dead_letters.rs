@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::http::Uri;
-use holdfast_api::DeadLetterDetails;
+use holdfast_api::DeadLetter;
 use holdfast_api::time::rfc3339;
 use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json};
@@ -22,13 +22,10 @@ pub async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     params.id::<StoreId>("storeId")?.map_or(Ok(()), |store| check_store(&app, &store))?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     check_online(&app, "the agent lists only /dead-letters/waiting")?;
-    let mut page = app
-        .client
-        .dead_letter_details_page(Some(&app.config.store), after, limit)
-        .await
-        .map_err(of_cluster)?;
+    let mut page =
+        app.client.dead_letter_page(Some(&app.config.store), after, limit).await.map_err(of_cluster)?;
     // The agent's key may have more rights than a till should.
-    page.dead_letters.retain(DeadLetterDetails::is_from_store);
+    page.dead_letters.retain(DeadLetter::is_from_store);
     Ok(json(200, &page))
 }
 

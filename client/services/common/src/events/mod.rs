@@ -17,7 +17,7 @@ pub mod reused;
 use std::collections::BTreeMap;
 
 use holdfast_api::time::Timestamp;
-use holdfast_api::{BatchCommand, DeadLetterDetails, ErrorCode, MAX_BATCH_COMMANDS, Problem};
+use holdfast_api::{BatchCommand, DeadLetter, ErrorCode, MAX_BATCH_COMMANDS, Problem};
 use holdfast_http::json::without_bom;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
@@ -182,7 +182,7 @@ fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter
 /// Fails if the letter holds no event, if its quantity is ambiguous, or as [`Openings::count`] does.
 pub async fn prepare_replay(
     to: Destination<'_>,
-    letter: &DeadLetterDetails,
+    letter: &DeadLetter,
     openings: &mut Openings,
     quantities: Option<Quantities>,
 ) -> Result<Box<RawValue>, Problem> {

@@ -3,7 +3,7 @@
 //! The letter of a till's row such as 0.350 holds the event, with that quantity as text and the row as the member `row`. A whole
 //! quantity of an unknown item was sent as it is, so only an operator can tell whether 5 means 5 kg or 5 g.
 
-use holdfast_api::{DeadLetterDetails, ErrorCode, Problem};
+use holdfast_api::{DeadLetter, ErrorCode, Problem};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{QtyCounts, Unit, to_whole};
@@ -31,7 +31,7 @@ pub enum Quantities {
 pub async fn convert(
     client: &Client,
     goods: &mut Goods,
-    letter: &DeadLetterDetails,
+    letter: &DeadLetter,
     body: Box<RawValue>,
     quantities: Option<Quantities>,
 ) -> Result<Box<RawValue>, Problem> {

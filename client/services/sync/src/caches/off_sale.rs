@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use holdfast_api::routes::StopSaleRoute;
-use holdfast_api::{Availability, MovementDetails, OffSale};
+use holdfast_api::{Availability, Movement, OffSale};
 use holdfast_sdk::model::{ItemId, ReasonCode, StoreId, TradingState, UtcMillis};
 use holdfast_sdk::{Client, Error, Relay};
 use holdfast_service::successful_body;
@@ -70,7 +70,7 @@ impl OffSaleLists {
             .with_starts(|item| self.starts.get(item).copied().filter(|&at| at > now))
     }
 
-    fn apply(&mut self, movement: &MovementDetails, code: ReasonCode) {
+    fn apply(&mut self, movement: &Movement, code: ReasonCode) {
         // The feed is replayed after a restart, and a poll can be ahead of it.
         if movement.seq <= self.seq {
             return;
@@ -100,7 +100,7 @@ impl From<OffSale> for OffSaleLists {
 }
 
 /// The reason of a movement that takes goods off sale, or puts them back.
-fn announcement(movement: &MovementDetails) -> Option<ReasonCode> {
+fn announcement(movement: &Movement) -> Option<ReasonCode> {
     use ReasonCode::{SaleResumed, SaleStopped, StoreClosed, StoreOpened, StorePaused};
     let name = movement.reason_code.as_deref()?;
     [SaleStopped, SaleResumed, StorePaused, StoreClosed, StoreOpened]
@@ -138,7 +138,7 @@ impl OffSaleCache {
     }
 
     /// Takes in the next movement of the feed.
-    pub fn observe(&self, movement: &MovementDetails) {
+    pub fn observe(&self, movement: &Movement) {
         let Some(code) = announcement(movement) else { return };
         let mut state = self.state.write();
         state.lists.apply(movement, code);
@@ -225,7 +225,7 @@ mod tests {
 
     use super::*;
 
-    fn policy(seq: u64, code: &str) -> MovementDetails {
+    fn policy(seq: u64, code: &str) -> Movement {
         let movement = json!({"seq": seq, "at": "2027-01-05T09:00:00Z", "kind": "POLICY", "storeId": "S1", "itemId": "A",
             "qty": 0, "available": 1, "reserved": 0, "onHand": 1, "version": 1, "prevSeq": 0, "reasonCode": code});
         serde_json::from_value(movement).unwrap()

@@ -1,6 +1,6 @@
 //! Retries a dead letter, for the route that replays one and for the task that replays requeued ones.
 
-use holdfast_api::{DeadLetterDetails, ErrorCode, Problem};
+use holdfast_api::{DeadLetter, ErrorCode, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
@@ -23,7 +23,7 @@ use crate::registry::{Marker, Registry, Subscription, Undelivered};
 pub async fn try_again(
     app: &App,
     client: Client,
-    found: &DeadLetterDetails,
+    found: &DeadLetter,
     openings: &mut Openings,
 ) -> Result<Replayed, Failure> {
     if found.summary().kind == LetterKind::Notice {
@@ -75,6 +75,6 @@ async fn deliver(app: &App, store: &StoreId, body: &[u8]) -> Result<(), Problem>
 }
 
 /// Decodes the body of a dead letter.
-pub fn body(letter: &DeadLetterDetails) -> Result<Vec<u8>, Problem> {
+pub fn body(letter: &DeadLetter) -> Result<Vec<u8>, Problem> {
     letter.body().map_err(|error| Problem::new(ErrorCode::LedgerDamaged, error))
 }

@@ -1,7 +1,7 @@
 //! The task that replays dead letters that have been requeued in the cluster, for example from the back office. `run` spawns it.
 
 use futures_util::StreamExt;
-use holdfast_api::{DeadLetterDetails, ErrorCode};
+use holdfast_api::{DeadLetter, ErrorCode};
 use holdfast_service::events::Openings;
 use holdfast_service::letters::Letter;
 use tokio::sync::watch;
@@ -27,7 +27,7 @@ pub async fn run(app: App, mut stop: watch::Receiver<bool>) {
     }
 }
 
-async fn try_marked(app: &App, letter: &DeadLetterDetails, openings: &mut Openings) {
+async fn try_marked(app: &App, letter: &DeadLetter, openings: &mut Openings) {
     let id = &letter.dead_letter_id;
     let Err(failure) = try_again(app, app.client.clone(), letter, openings).await else {
         tracing::info!(letter = id, "a requeued dead letter was replayed");

@@ -4,9 +4,9 @@ use std::future::ready;
 use std::time::Duration;
 
 use futures_util::stream::{Stream, StreamExt, TryStreamExt};
-use holdfast_api::{Cursor, Epoch, IncomingTransfer, MovementDetails, Record, Row as ClusterRow, time};
+use holdfast_api::{Cursor, Epoch, IncomingTransfer, Record, Row as ClusterRow, time};
 use holdfast_sdk::model::{IdError, ItemId, StoreId, UtcMillis};
-use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedEventDetails, FeedFilter, Relay};
+use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter, Relay};
 
 use crate::view::{FeedRecord, InTransit, Incoming, Promises, Row, RowDetail, SnapshotRow};
 
@@ -58,12 +58,10 @@ pub fn follow(
     after: u64,
 ) -> impl Stream<Item = Result<FeedRecord, SourceError>> + Unpin + use<> {
     let after = Cursor::new(epoch.clone(), after);
-    client.subscribe_with_details(Some(after), &FeedFilter::default(), &[]).filter_map(|event| {
+    client.subscribe(Some(after), &FeedFilter::default()).filter_map(|event| {
         ready(match event {
-            Ok(FeedEventDetails { event: FeedEvent::Record { record, .. }, sellable, reporter, .. }) => {
-                Some(feed_record(*record, sellable, reporter))
-            }
-            Ok(FeedEventDetails { event: FeedEvent::Bookmark { .. }, .. }) => None,
+            Ok(FeedEvent::Record { record, .. }) => Some(feed_record(*record)),
+            Ok(FeedEvent::Bookmark { .. }) => None,
             Err(error) => Some(Err(error.into())),
         })
     })
@@ -99,22 +97,14 @@ pub async fn snapshot(
     Ok(Snapshot { epoch, seq, at_ms, rows: snapshot.into_rows().map(|row| snapshot_row(&row?)) })
 }
 
-fn feed_record(
-    record: Record,
-    sellable: Option<i64>,
-    reporter: Option<String>,
-) -> Result<FeedRecord, SourceError> {
+fn feed_record(record: Record) -> Result<FeedRecord, SourceError> {
     match record {
-        Record::Movement(movement) => {
-            let mut movement = Box::new(MovementDetails::from(movement));
-            (movement.sellable, movement.reporter) = (sellable, reporter);
-            Ok(FeedRecord {
-                seq: movement.seq,
-                at_ms: parse_time_ms(&movement.at)?,
-                incoming: movement.incoming.as_deref().map(incoming).transpose()?,
-                movement: Some(movement),
-            })
-        }
+        Record::Movement(movement) => Ok(FeedRecord {
+            seq: movement.seq,
+            at_ms: parse_time_ms(&movement.at)?,
+            incoming: movement.incoming.as_deref().map(incoming).transpose()?,
+            movement: Some(Box::new(movement)),
+        }),
         // Stores learn of an order through its movements, so an order event only advances the sequence number.
         Record::Order(event) => Ok(FeedRecord {
             seq: event.seq,

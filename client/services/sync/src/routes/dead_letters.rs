@@ -3,7 +3,7 @@
 use axum::extract::{Path, State};
 use axum::http::request::Parts;
 use holdfast_api::routes::DlqRoute;
-use holdfast_api::{DeadLetterDetails, Identity, Problem};
+use holdfast_api::{DeadLetter, Identity, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint, response};
@@ -33,14 +33,14 @@ async fn list(State(app): State<App>, parts: Parts) -> HandlerResult {
     let mut page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
     // The letters of webhooks tell of subscriptions, which only an administrator may read.
     if parts.extensions.get::<Identity>().is_some_and(|caller| !caller.roles.contains(&Role::Admin)) {
-        page.dead_letters.retain(DeadLetterDetails::is_from_store);
+        page.dead_letters.retain(DeadLetter::is_from_store);
     }
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;
     Ok(response::json(200, &LetterPage { letters, next: page.next }))
 }
 
 /// Converts a dead letter to its response form.
-fn shown(letter: &DeadLetterDetails) -> Result<Letter, Problem> {
+fn shown(letter: &DeadLetter) -> Result<Letter, Problem> {
     let LetterSummary { kind, cause, .. } = letter.summary();
     Ok(Letter {
         kind,

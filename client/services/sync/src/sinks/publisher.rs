@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures_util::{Stream, StreamExt};
-use holdfast_api::{Cursor, Record, RecordDetails};
-use holdfast_sdk::{Client, FeedError, FeedEvent, FeedEventDetails, FeedFilter};
+use holdfast_api::{Cursor, Record};
+use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -101,8 +101,7 @@ impl Publisher<'_> {
         mut after: Cursor,
         probe_seq: Option<u64>,
     ) -> Result<FeedError, String> {
-        let mut feed =
-            read_ahead(self.client.subscribe_with_details(Some(after.clone()), &FeedFilter::default(), &[]));
+        let mut feed = read_ahead(self.client.subscribe(Some(after.clone()), &FeedFilter::default()));
         loop {
             let mut events = Vec::with_capacity(BATCH);
             if feed.recv_many(&mut events, BATCH).await == 0 {
@@ -175,10 +174,10 @@ impl Publisher<'_> {
     /// feed cannot resume from `after`.
     async fn probe_bindings<S: Sink>(&self, sink: &mut S, after: &Cursor) -> Result<Option<u64>, String> {
         let latest = self.resolve(Position::Latest).await?;
-        let mut feed = self.client.subscribe_with_details(Some(after.clone()), &FeedFilter::default(), &[]);
+        let mut feed = self.client.subscribe(Some(after.clone()), &FeedFilter::default());
         let mut tried = HashSet::new();
         while let Some(event) = feed.next().await {
-            let (cursor, details) = match event.map(record_of) {
+            let (cursor, record) = match event.map(record_of) {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(FeedError::Client(error)) => return Err(error.to_string()),
@@ -186,9 +185,9 @@ impl Publisher<'_> {
                     return Ok(None);
                 }
             };
-            let (seq, message) = (cursor.seq, Message::new(cursor, &details));
+            let (seq, message) = (cursor.seq, Message::new(cursor, &record));
             // Every order has a key of its own, so one order stands for all of them.
-            let key = matches!(details.record, Record::Movement(_)).then(|| message.key.clone());
+            let key = matches!(record, Record::Movement(_)).then(|| message.key.clone());
             if tried.insert(key) {
                 let published = sink.publish(after, vec![message]);
                 if within_timeout("publishing to the broker", published).await? == 0 {
@@ -213,8 +212,8 @@ async fn within_timeout<T>(what: &str, work: impl Future<Output = Result<T, Stri
 
 /// Buffers the feed while the broker is busy. One network read yields far fewer records than a broker accepts in a batch.
 fn read_ahead(
-    mut feed: impl Stream<Item = Result<FeedEventDetails, FeedError>> + Unpin + Send + 'static,
-) -> mpsc::Receiver<Result<FeedEventDetails, FeedError>> {
+    mut feed: impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + Send + 'static,
+) -> mpsc::Receiver<Result<FeedEvent, FeedError>> {
     let (give, taken) = mpsc::channel(BATCH);
     tokio::spawn(async move {
         loop {
@@ -233,17 +232,17 @@ fn read_ahead(
 }
 
 /// The record with its cursor, or `None` for a bookmark.
-fn record_of(details: FeedEventDetails) -> Option<(Cursor, RecordDetails)> {
-    let FeedEvent::Record { cursor, record } = details.event else { return None };
-    Some((cursor, RecordDetails::new(*record, details.sellable, details.reporter)))
+fn record_of(event: FeedEvent) -> Option<(Cursor, Record)> {
+    let FeedEvent::Record { cursor, record } = event else { return None };
+    Some((cursor, *record))
 }
 
 /// Splits feed events into the messages to publish and the error that ended the feed, if any.
-fn split_events(events: Vec<Result<FeedEventDetails, FeedError>>) -> (Vec<Message>, Option<FeedError>) {
+fn split_events(events: Vec<Result<FeedEvent, FeedError>>) -> (Vec<Message>, Option<FeedError>) {
     let (mut messages, mut end) = (Vec::with_capacity(events.len()), None);
     for event in events {
         match event.map(record_of) {
-            Ok(Some((cursor, details))) => messages.push(Message::new(cursor, &details)),
+            Ok(Some((cursor, record))) => messages.push(Message::new(cursor, &record)),
             Err(error) if error.is_final() => end = Some(error),
             // The feed retries transient errors by itself, and the view's follower already logs them.
             Ok(None) | Err(_) => {}

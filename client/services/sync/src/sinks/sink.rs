@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api::{Cursor, RecordDetails};
+use holdfast_api::{Cursor, Record};
 
 use super::key;
 use super::status::SinkStatus;
@@ -56,12 +56,8 @@ pub struct Message {
 
 impl Message {
     /// Serializes a record and derives its key.
-    pub fn new(cursor: Cursor, details: &RecordDetails) -> Self {
-        Self {
-            cursor,
-            key: key::of(&details.record),
-            body: serde_json::to_vec(details).expect("a record is JSON"),
-        }
+    pub fn new(cursor: Cursor, record: &Record) -> Self {
+        Self { cursor, key: key::of(record), body: serde_json::to_vec(record).expect("a record is JSON") }
     }
 }
 

@@ -46,49 +46,12 @@ fn build(views: &Views, seq: u64) {
 }
 
 pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
-    let movement = Movement {
-        preordered: None,
-        signal_basis: None,
-        seq,
-        at: "2026-11-24T13:05:00.250Z".to_owned(),
-        kind: kind.to_owned(),
-        store_id: "S1".to_owned(),
-        item_id: "A".to_owned(),
-        qty: 1,
-        available,
-        reserved: 0,
-        on_hand: available,
-        version: seq,
-        prev_seq,
-        hold_id: None,
-        order_id: None,
-        transfer_id: None,
-        event_id: None,
-        safety_stock: None,
-        backorder_limit: None,
-        actor: None,
-        reason: None,
-        reference: None,
-        occurred_at: None,
-        receipt_kind: None,
-        committed: None,
-        blocked: None,
-        low_stock_at: None,
-        signals: Vec::new(),
-        incoming: None,
-        reverses_seq: None,
-        reversed_kind: None,
-        already_counted: false,
-        first_seq: None,
-        corrects: None,
-        reason_code: None,
-        run_id: None,
-        book_entry: false,
-        counted: None,
-        superseded: false,
-        staff: None,
-    };
-    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement.into())), incoming: None }
+    let movement = serde_json::json!({
+        "seq": seq, "at": "2026-11-24T13:05:00.250Z", "kind": kind, "storeId": "S1", "itemId": "A", "qty": 1, "available": available,
+        "reserved": 0, "onHand": available, "version": seq, "prevSeq": prev_seq,
+    });
+    let movement: Movement = serde_json::from_value(movement).unwrap();
+    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }
 
 /// Builds movements 2 to `last`, each of which sells one unit.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::MovementDetails;
+use holdfast_api::Movement;
 use holdfast_sdk::model::{ItemId, StoreId};
 
 use super::changes::Changes;
@@ -22,7 +22,7 @@ pub struct FeedRecord {
     /// The record's timestamp, in milliseconds since the Unix epoch.
     pub at_ms: i64,
     /// The movement, or `None` for any other kind of record.
-    pub movement: Option<Box<MovementDetails>>,
+    pub movement: Option<Box<Movement>>,
     /// For a movement of a transfer, the transfer's state after it.
     pub incoming: Option<Incoming>,
 }
@@ -155,7 +155,7 @@ impl Generation {
     }
 }
 
-fn names(movement: &MovementDetails) -> Result<(StoreId, ItemId), ViewError> {
+fn names(movement: &Movement) -> Result<(StoreId, ItemId), ViewError> {
     let unfit =
         |error: holdfast_sdk::model::IdError| ViewError::Inconsistent(format!("{}: {error}", movement.seq));
     let store = StoreId::new(&movement.store_id).map_err(unfit)?;
@@ -166,7 +166,7 @@ fn names(movement: &MovementDetails) -> Result<(StoreId, ItemId), ViewError> {
 ///
 /// # Errors
 /// Fails if the movement's `prev_seq` is not the row's last movement, or it removes a row that has goods in transit.
-fn after(row: Option<Row>, movement: &MovementDetails) -> Result<Option<Row>, ViewError> {
+fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError> {
     let stands_at = row.as_ref().map_or(0, |row| row.last_seq);
     if movement.prev_seq != stands_at {
         return Err(ViewError::Inconsistent(format!(
@@ -205,7 +205,7 @@ fn after(row: Option<Row>, movement: &MovementDetails) -> Result<Option<Row>, Vi
 }
 
 /// Serializes a movement through a reused buffer, so that the result has no spare capacity.
-fn json(movement: &MovementDetails, buffer: &mut Vec<u8>) -> String {
+fn json(movement: &Movement, buffer: &mut Vec<u8>) -> String {
     buffer.clear();
     serde_json::to_writer(&mut *buffer, movement).expect("a movement has plain keys");
     str::from_utf8(buffer).expect("JSON is UTF-8").to_owned()

@@ -218,7 +218,7 @@ struct Listing {
     /// Maximum number of lines to show. It does not limit the plan
     #[arg(long, default_value_t = 100)]
     limit: usize,
-    /// Write every line to this file: .csv, .jsonl or .parquet
+    /// Write every line to this file: .csv, .xlsx, .jsonl or .parquet
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
 }

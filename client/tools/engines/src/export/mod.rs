@@ -378,7 +378,7 @@ impl ExportOptions {
                 }
             }
             What::Movements => {
-                let mut records = client.movements_with_details(self.after, store.as_ref(), item.as_ref());
+                let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
                 while let Some(record) = records.try_next().await? {
                     lines.put(&record)?;
                 }

@@ -8,7 +8,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
 use holdfast_sdk::api::{
-    Hold, MergePreviewStore, OffSale, OrderEvent, OrderLine, Record, ReportedTotals, Row, TransferDetails,
+    Hold, HoldLine, MergePreviewStore, OffSale, OrderEvent, Record, ReportedTotals, Row, Transfer,
 };
 use holdfast_sdk::model::{ItemId, SignalBasis, TradingState};
 use serde_json::{Value, json};
@@ -130,12 +130,12 @@ pub fn rows_with(rows: &[Row], off_sale: Option<&OffSale>) -> Table {
 
 /// Formats a hold's lines.
 pub fn hold(hold: &Hold) -> Table {
-    hold_lines(&Vec::from_iter(hold.lines.iter().cloned().map(OrderLine::from)))
+    hold_lines(&hold.lines)
 }
 
 /// Formats the lines of a hold or an order.
-pub fn hold_lines(lines: &[OrderLine]) -> Table {
-    let line = |line: &OrderLine| {
+pub fn hold_lines(lines: &[HoldLine]) -> Table {
+    let line = |line: &HoldLine| {
         let mut cells = vec![line.store_id.clone(), line.item_id.clone()];
         let counts =
             [line.requested, line.granted, line.reserved, line.confirmed, line.released, line.expired];
@@ -192,8 +192,8 @@ pub fn holds(holds: &[Hold], units: &Units) -> Table {
 }
 
 /// Formats transfers and expected deliveries. A delivery has no source store.
-pub fn transfers(transfers: &[TransferDetails]) -> Table {
-    let line = |transfer: &TransferDetails| {
+pub fn transfers(transfers: &[Transfer]) -> Table {
+    let line = |transfer: &Transfer| {
         vec![
             transfer.transfer_id.clone(),
             transfer.status.clone(),

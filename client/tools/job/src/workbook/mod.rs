@@ -16,7 +16,7 @@ use serde_json::value::RawValue;
 
 pub use self::writer::Workbook;
 
-/// The most rows of a download. `holdfast export` has no limit.
+/// The most rows of a download or an exported workbook.
 pub const MAX_ROWS: usize = 100_000;
 /// The widest list has a third of these.
 pub const MAX_COLUMNS: usize = 64;

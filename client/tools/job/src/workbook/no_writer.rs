@@ -13,7 +13,7 @@ impl Workbook {
     /// # Errors
     /// Always.
     pub fn new(_: &[String], _: &Path) -> Result<Self, Problem> {
-        let detail = "a download needs the Cargo feature `xlsx`, which this build lacks; install Holdfast with its default features";
+        let detail = "a workbook needs the Cargo feature `xlsx`, which this build lacks; install Holdfast with its default features";
         Err(malformed(detail.to_owned()))
     }
 

@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 
 use fastrand::Rng;
 use holdfast_model::{
-    ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
-    Fetched, Inventory, MODEL_VERSION, Movement, OrderQuery, OrderSelection, OrderStatus, Record, Refusal,
-    Replay, Reply, Request, Seq, Setting, VERSION_10,
+    Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry, Fetched,
+    Inventory, MODEL_VERSION, Movement, OrderQuery, OrderSelection, OrderStatus, Record, Refusal, Replay,
+    Reply, Request, Seq, Setting, VERSION_10,
 };
 use holdfast_oracles::commands::{Archive, Generator, Kind, check_encodings, keyless, parsed};
 use holdfast_oracles::mixed::views::Views;
@@ -71,8 +71,7 @@ impl<'a> Run<'a> {
                 (Setting::KeyTableCapBytes, cap_bytes),
                 (Setting::EventTableCapBytes, cap_bytes),
             ]);
-            let requests =
-                [Command::RaiseModelVersion { to: ARCHIVE_VERSION }, settings].map(keyless).to_vec();
+            let requests = [Command::RaiseModelVersion { to: VERSION_10 }, settings].map(keyless).to_vec();
             let mut inventory = Inventory::new();
             assert_eq!(inventory.apply_unasked(&Entry { requests, ..Entry::default() }).replies, []);
             inventory
@@ -215,8 +214,7 @@ impl<'a> Run<'a> {
     fn kept_unpaid(&self) -> u64 {
         let mut query = OrderQuery::default();
         (query.selection, query.payment_due) = (OrderSelection::Status(OrderStatus::Fulfilled), true);
-        let due = self.live.scan_orders(&query, None, usize::MAX).items.len() as u64;
-        if self.live.model_version() >= VERSION_10 { due } else { 0 }
+        self.live.scan_orders(&query, None, usize::MAX).items.len() as u64
     }
 
     fn check_reads(&self) {
@@ -292,7 +290,7 @@ fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
 #[test]
 fn evicting_everything_changes_no_reply_record_or_read_of_mixed_commands() {
     let mut coverage = Coverage::default();
-    (0..32).for_each(|seed| play_mixed(seed, ARCHIVE_VERSION, &mut coverage));
+    (0..32).for_each(|seed| play_mixed(seed, VERSION_10, &mut coverage));
 
     println!("{coverage:?}");
     assert!(coverage.retries_from_attached > coverage.retries_from_tail, "{coverage:?}");
@@ -322,7 +320,7 @@ fn evicting_everything_changes_no_reply_record_or_read_of_sequences_with_generat
             // Drop `Configure`, because the two states need different settings, and `TrimLedger`, because the audit replays the whole
             // ledger.
             entry.requests.retain(|request| {
-                !matches!(request.command, Command::Configure { .. } | Command::TrimLedger { .. })
+                !matches!(request.command.plain(), Command::Configure { .. } | Command::TrimLedger { .. })
             });
             if run.rng.bool() {
                 entry.requests.extend(run.old_request());

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use fastrand::Rng;
 use holdfast_model::{
     Cause, Fetched, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, Inventory, ItemId, MODEL_VERSION,
-    OrderEventKind, OrderId, OrderQuery, Record, RowFilter, RowView, SHOP_FLOOR_VERSION, StoreId,
-    TransferFilter, TransferId, TransferStatus, TransferView, UtcMillis,
+    OrderEventKind, OrderId, OrderQuery, Record, RowFilter, RowView, StoreId, TransferFilter, TransferId,
+    TransferStatus, TransferView, UtcMillis, VERSION_10,
 };
 use holdfast_oracles::commands::{ITEMS, Rules, Run, parsed};
 use holdfast_oracles::mixed::copy;
@@ -209,7 +209,7 @@ fn every_list_matches_a_plain_scan_and_a_valid_list_is_never_stale() {
     let mut pick_lists = HitRate::default();
     let mut deliveries = HitRate::default();
     for seed in 0..SEEDS {
-        let version = if seed % 4 == 0 { SHOP_FLOOR_VERSION } else { MODEL_VERSION };
+        let version = if seed % 4 == 0 { VERSION_10 } else { MODEL_VERSION };
         let run = played(seed, version);
         validators::check(&run, validators::pick_list, &mut pick_lists);
         validators::check(&run, validators::deliveries, &mut deliveries);

@@ -6,7 +6,7 @@ use std::ops::Range;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{MovementRoute, ReversalRoute};
-use holdfast_api::{ErrorCode, NewReversal, Problem, RecordDetailsPage, Run};
+use holdfast_api::{ErrorCode, MovementPage, NewReversal, Problem, Run};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
@@ -116,7 +116,7 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
     let (next, found) = (page.next(), page.found);
     let lines = found.iter().map(lines_of).sum();
     let version_10_after = app.feed().version_10_after();
-    page_response(&app, lines, move || RecordDetailsPage::of(&found, next, version_10_after)).await
+    page_response(&app, lines, move || MovementPage::of(&found, next, version_10_after)).await
 }
 
 struct RecordFilter {
@@ -272,7 +272,7 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
     let next = found.last().filter(|movement| movement.prev_seq > Seq(0)).map(|movement| movement.seq.0);
     let records = Vec::from_iter(found.into_iter().map(holdfast_model::Record::Movement));
     let version_10_after = app.feed().version_10_after();
-    page_response(&app, records.len(), move || RecordDetailsPage::of(&records, next, version_10_after)).await
+    page_response(&app, records.len(), move || MovementPage::of(&records, next, version_10_after)).await
 }
 
 /// Reads the ledger on a blocking thread.

@@ -9,7 +9,7 @@ use std::time::Duration;
 use axum::body::{Body, Bytes};
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_api::time::rfc3339;
-use holdfast_api::{MovementDetails, OrderDetails, Problem, StoreChanges, TransferDetails};
+use holdfast_api::{Movement, Order, Problem, StoreChanges, Transfer};
 use holdfast_model::UtcMillis;
 use serde::Serialize;
 use tokio::sync::mpsc;
@@ -34,11 +34,11 @@ pub struct DetailedChanges {
     #[serde(flatten)]
     pub rest: StoreChanges,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub orders: Vec<OrderDetails>,
+    pub orders: Vec<Order>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub transfers: Vec<TransferDetails>,
+    pub transfers: Vec<Transfer>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub movements: Vec<MovementDetails>,
+    pub movements: Vec<Movement>,
 }
 
 pub fn encoded(line: &impl Serialize) -> Bytes {

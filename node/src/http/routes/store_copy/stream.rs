@@ -8,7 +8,7 @@ use axum::body::Body;
 use axum::http::HeaderMap;
 use futures_util::stream;
 use holdfast_api::time::rfc3339;
-use holdfast_api::{CopyPart, MovementDetails, Problem, Row, StoreChanges};
+use holdfast_api::{CopyPart, Movement, Problem, Row, StoreChanges};
 use holdfast_model::{Record, Seq};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep, timeout};
@@ -307,8 +307,7 @@ impl CopyStream {
             line.scale_labels.clone_from(&batch.scale_labels);
             line.catalog_digest = batch.catalog_digest.map(|digest| format!("{digest:032x}"));
             let movements = movements.iter().filter_map(|record| record.movement());
-            let movements =
-                movements.map(|movement| MovementDetails::of(movement, version_10_after)).collect();
+            let movements = movements.map(|movement| Movement::of(movement, version_10_after)).collect();
             Line {
                 bytes: body::encoded(&body::DetailedChanges { rest: line, orders, transfers, movements }),
                 head,

@@ -235,7 +235,7 @@ async fn configuration_page_is_current() {
                  URL, and in the arguments of `holdfast`. The exception is a `dir` that already exists under a directory named `~`\n\
                  in the working directory: it stays in use, with a warning.\n\n\
                  Configuration, key and JWK set files may have 1 MiB, and PEM files 8 MiB. A pipe must end within 10 seconds. The\n\
-                 files may be UTF-8 or UTF-16, with or without a byte order mark, and may have CRLF line ends. A program exits with 2\n\
+                 files may be UTF-8, or UTF-16 with a byte order mark, and may have CRLF line ends. A program exits with 2\n\
                  at startup if a file exceeds a limit.";
     let mut blocks = vec![intro.to_owned()];
     for program in SERVICES {

@@ -259,7 +259,10 @@ async fn a_clerk_signs_in_to_the_back_office_through_keycloak_works_and_signs_ou
     assert_eq!(office.http().post("/office/sign-in/revoke", grant).await.expect(200).body["revoked"], true);
     office
         .http()
-        .post("/office/sign-in/refresh", json!({"refreshToken": other["refresh_token"]}))
+        .post(
+            "/office/sign-in/refresh",
+            json!({"refreshToken": other["refresh_token"], "session": "1".repeat(32)}),
+        )
         .await
         .expect(401);
 

@@ -95,12 +95,6 @@ async fn a_keycloak_session_is_renewed_and_is_revoked_after_an_outage() {
     company.provider.fail_with(None);
     eventually("the token is revoked", || async { (company.provider.open_sessions() == 0).then_some(()) })
         .await;
-
-    // A released page sends only its refresh token.
-    let released = json!({"refreshToken": company.sign_in().await.body["refreshToken"]});
-    company.post("refresh", &released).await.expect(200);
-    company.post("refresh", &released).await.expect(401);
-    assert_eq!(company.provider.replays(), 1);
 }
 
 #[tokio::test]

@@ -375,14 +375,13 @@ async fn batch_replies_have_only_the_callers_lines_in_every_encoding() {
     let secret = key(&chain.admin, "scanner", &["stock"], Some(&["S1"])).await;
     let command: BatchCommand = serde_json::from_str(&fulfil.to_string()).unwrap();
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
-    for query in ["", "?details=true"] {
-        let request = client.post(format!("http://{}/batch{query}", chain.cluster.nodes[0].http_address));
-        let request = request.bearer_auth(&secret).header("content-type", OCTET_STREAM);
-        let response = request.body(codec::encode_fast(&vec![command.clone()])).send().await.unwrap();
-        assert_eq!(response.status(), 200);
-        let replies = decode_replies::<MAX_BATCH_COMMANDS>(&response.bytes().await.unwrap()).unwrap();
-        let Ok(Outcome::Order(order)) = &replies[0].result else { panic!("{replies:?}") };
-        let stores: Vec<&str> = order.hold.lines.iter().map(|line| line.row.store.as_str()).collect();
-        assert_eq!((stores, order.detail.is_some()), (vec!["S1"], !query.is_empty()));
-    }
+    let query = "?details=true&modelVersion=10";
+    let request = client.post(format!("http://{}/batch{query}", chain.cluster.nodes[0].http_address));
+    let request = request.bearer_auth(&secret).header("content-type", OCTET_STREAM);
+    let response = request.body(codec::encode_fast(&vec![command.clone()])).send().await.unwrap();
+    assert_eq!(response.status(), 200);
+    let replies = decode_replies::<MAX_BATCH_COMMANDS>(&response.bytes().await.unwrap()).unwrap();
+    let Ok(Outcome::Order(order)) = &replies[0].result else { panic!("{replies:?}") };
+    let stores: Vec<&str> = order.hold.lines.iter().map(|line| line.row.store.as_str()).collect();
+    assert_eq!((stores, order.detail.is_some()), (vec!["S1"], true));
 }

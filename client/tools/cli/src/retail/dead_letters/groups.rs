@@ -7,7 +7,7 @@ use comfy_table::Table;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::tables::{or_blank, sparse_table};
-use holdfast_sdk::api::{DeadLetter, DeadLetterDetails};
+use holdfast_sdk::api::DeadLetter;
 use holdfast_sdk::model::{
     Code, DeadLetterId, IdError, ItemId, LetterKind, LetterSummary, ScaleLabel, StoreId,
 };
@@ -53,13 +53,15 @@ pub enum Kind {
 #[derive(Serialize)]
 pub struct Summarized {
     #[serde(flatten, serialize_with = "without_summary")]
-    pub letter: DeadLetterDetails,
+    pub letter: DeadLetter,
     #[serde(flatten)]
     pub summary: LetterSummary,
 }
 
-fn without_summary<S: Serializer>(letter: &DeadLetterDetails, serializer: S) -> Result<S::Ok, S::Error> {
-    DeadLetter::from(letter.clone()).serialize(serializer)
+fn without_summary<S: Serializer>(letter: &DeadLetter, serializer: S) -> Result<S::Ok, S::Error> {
+    let mut letter = letter.clone();
+    (letter.kind, letter.cause, letter.event_id, letter.item_id, letter.code) = Default::default();
+    letter.serialize(serializer)
 }
 
 impl Summarized {
@@ -83,7 +85,7 @@ impl Filter {
         let labels = client.scale_labels().await?.rules;
         replace_label(&mut self.item, &mut self.code, &labels);
         paging::collect(limit, async |after, _| {
-            let page = client.dead_letter_details_page(self.store.as_ref(), after, PAGE_SIZE).await?;
+            let page = client.dead_letter_page(self.store.as_ref(), after, PAGE_SIZE).await?;
             let all = page.dead_letters.into_iter().map(|letter| {
                 let mut summary = letter.summary();
                 replace_label(&mut summary.item_id, &mut summary.code, &labels);

@@ -16,7 +16,7 @@ use holdfast_engines::output::confirm::Loss;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{or_blank, sparse_table};
 use holdfast_engines::output::{Output, quantity};
-use holdfast_sdk::api::{DeadLetterDetails, ErrorCode, letter_status_name};
+use holdfast_sdk::api::{DeadLetter, ErrorCode, letter_status_name};
 use holdfast_sdk::model::{DeadLetterId, LetterStatus, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde::Serialize;
@@ -284,7 +284,7 @@ impl Outcome {
 
 fn letter_table(letters: &[Shown]) -> Table {
     let line = |Shown { found, .. }: &Shown| {
-        let DeadLetterDetails { dead_letter_id, store_id, direction, status, at, reason, .. } = &found.letter;
+        let DeadLetter { dead_letter_id, store_id, direction, status, at, reason, .. } = &found.letter;
         let kind = format!("{:?}", found.summary.kind).to_uppercase();
         [dead_letter_id, store_id, &kind, direction, status, at, reason].map(String::clone).to_vec()
     };

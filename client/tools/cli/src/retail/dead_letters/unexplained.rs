@@ -1,7 +1,7 @@
 //! `settle --book`: the adjustment that an `unexplained_stock` notice proposes, unless booking it would probably be wrong.
 
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_sdk::api::{DeadLetterDetails, Movement, Record, Stocktake, time};
+use holdfast_sdk::api::{DeadLetter, Movement, Record, Stocktake, time};
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde::Deserialize;
@@ -52,7 +52,7 @@ pub async fn event(
     client: &Client,
     store: &StoreId,
     stocktakes: &[Stocktake],
-    letter: &DeadLetterDetails,
+    letter: &DeadLetter,
 ) -> Result<Result<Box<RawValue>, String>, Error> {
     let body = serde_json::from_slice::<Body>(&letter.body().unwrap_or_default()).ok();
     let proposal =

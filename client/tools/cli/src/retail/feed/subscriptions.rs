@@ -16,7 +16,7 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{one_row, or_blank, sparse_table};
 use holdfast_sdk::api::{
-    ALL_STORES, NewFilteredSubscription, Subscription, SubscriptionDetails, SubscriptionResult, path_segment,
+    ALL_STORES, NewFilteredSubscription, Subscription, SubscriptionResult, path_segment,
 };
 use holdfast_sdk::model::{Description, Secret, Signal, StoreId, SubscriptionId, WebhookUrl};
 use holdfast_sdk::{Client, Error, Relay};
@@ -103,7 +103,7 @@ pub struct CreateArgs {
 #[derive(Serialize)]
 struct Shown {
     #[serde(flatten)]
-    subscription: SubscriptionDetails,
+    subscription: Subscription,
     #[serde(flatten)]
     delivery: Option<Delivery>,
     /// A secret that this command generated.
@@ -146,8 +146,8 @@ impl SubscriptionCommand {
 
 impl ListArgs {
     async fn run(self, client: &Client, out: &Output, timeout: Duration) -> CliResult {
-        let all = client.subscriptions_with_details(self.store.as_ref(), self.show_secrets);
-        let found: Vec<SubscriptionDetails> = all.take(paging::one_more(self.limit)).try_collect().await?;
+        let all = client.subscriptions(self.store.as_ref(), self.show_secrets);
+        let found: Vec<Subscription> = all.take(paging::one_more(self.limit)).try_collect().await?;
         let mut deliveries = BTreeMap::new();
         if let Some(address) = &self.sync {
             let sync = client.of([address])?;
@@ -174,19 +174,11 @@ impl CreateArgs {
         let signals = BTreeSet::from_iter(self.signal.iter().map(|signal| signal.name().to_owned()));
         let store = self.store.unwrap_or_else(|| StoreId::new(ALL_STORES).expect("it is a valid id"));
         let url = self.url.or(self.all_stores).expect("the command line has one of them");
-        let mut subscription = SubscriptionDetails::from(Subscription {
-            subscription_id: id.to_string(),
-            store_id: store.to_string(),
-            url: url.to_string(),
-            description: self.description.as_ref().map(ToString::to_string),
-            secrets: None,
-            signals: Vec::from_iter(signals),
-        });
-        subscription.order_events = self.order_events;
         let mut body = NewFilteredSubscription::new(store, url, secret.clone());
         (body.subscription_id, body.description, body.order_events) =
             (Some(id), self.description, self.order_events);
-        body.signals.clone_from(&subscription.signals);
+        body.signals = Vec::from_iter(signals);
+        let subscription = Subscription::requested(id, &body);
         let created = match &self.sync {
             Some(address) => subscribe_through(&client.of([address])?, &body, timeout).await,
             None => client.create_subscription(body).await,

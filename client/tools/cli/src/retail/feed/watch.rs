@@ -7,9 +7,9 @@ use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::row_name::{self, RowId, row_name};
 use holdfast_engines::output::tables::{actor, order_part};
 use holdfast_files::cell_text::printable;
-use holdfast_sdk::api::{Cursor, Movement, OrderEvent, Record, RecordDetails};
+use holdfast_sdk::api::{Cursor, Movement, OrderEvent, Record};
 use holdfast_sdk::model::{ItemId, Signal, SignalError, StoreId};
-use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedEventDetails, FeedFilter};
+use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use serde::Serialize;
 
 use crate::retail::orders::output::units;
@@ -53,17 +53,17 @@ impl Watch {
             row_name::stores_and_items(&self.rows)
         };
         let filter = FeedFilter { stores, items, kinds: self.kind };
-        let mut feed = client.subscribe_with_details(self.after, &filter, &self.signal);
+        let mut feed = client.subscribe_to_signals(self.after, &filter, &self.signal);
         let (mut left, mut has_seen_any) = (self.count.unwrap_or(u64::MAX), false);
         while let Some(next) = feed.next().await {
             match next {
-                Ok(FeedEventDetails { event, sellable, reporter, .. }) => {
+                Ok(event) => {
                     has_seen_any = true;
                     if !is_selected(&self.rows, &event) {
                         continue;
                     }
                     left -= u64::from(matches!(event, FeedEvent::Record { .. }));
-                    if !out.stream(text(event, sellable, reporter, out.is_json()))? || left == 0 {
+                    if !out.stream(text(event, out.is_json()))? || left == 0 {
                         return Ok(());
                     }
                 }
@@ -89,17 +89,15 @@ fn is_selected(rows: &[RowId], event: &FeedEvent) -> bool {
 struct JsonLine {
     cursor: Cursor,
     #[serde(skip_serializing_if = "Option::is_none")]
-    record: Option<RecordDetails>,
+    record: Option<Record>,
 }
 
 /// Formats a feed event as one line. Bookmarks, which carry only a cursor to report progress, are printed only in JSON format.
-fn text(event: FeedEvent, sellable: Option<i64>, reporter: Option<String>, is_json: bool) -> String {
+fn text(event: FeedEvent, is_json: bool) -> String {
     match event {
         event if is_json => {
             let (cursor, record) = match event {
-                FeedEvent::Record { cursor, record } => {
-                    (cursor, Some(RecordDetails::new(*record, sellable, reporter)))
-                }
+                FeedEvent::Record { cursor, record } => (cursor, Some(*record)),
                 FeedEvent::Bookmark { cursor } => (cursor, None),
             };
             let line = JsonLine { cursor, record };

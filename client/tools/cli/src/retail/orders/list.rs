@@ -7,7 +7,7 @@ use holdfast_engines::cluster::known_items::Units;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
-use holdfast_sdk::api::OrderDetails;
+use holdfast_sdk::api::Order;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::model::{ItemId, Owner, Reference, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error, OrderQuery};
@@ -102,7 +102,7 @@ impl ListArgs {
         (query.created_before, query.ready_before) = (self.older_than.map(ago), self.ready_for.map(ago));
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
-            client.find_order_details(&query).await.map(|page| (page.orders, page.next))
+            client.find_orders(&query).await.map(|page| (page.orders, page.next))
         });
         let found = found.await?;
         let units = units_of(client, out, &found).await?;
@@ -110,7 +110,7 @@ impl ListArgs {
     }
 }
 
-async fn units_of(client: &Client, out: &Output, orders: &[OrderDetails]) -> Result<Units, Error> {
+async fn units_of(client: &Client, out: &Output, orders: &[Order]) -> Result<Units, Error> {
     let items = orders.iter().flat_map(|order| &order.lines).map(|line| line.item_id.as_str()).collect();
     Units::for_table(client, out, items).await
 }
@@ -132,9 +132,8 @@ pub async fn at_risk(client: &Client, out: &Output, row: &RowArgs, limit: usize)
     let has_more = found.next.is_some() || found.orders.len() > limit;
     found.orders.truncate(limit);
     let value = serde_json::json!({"shortBy": found.short_by, "orders": found.orders, "truncated": has_more});
-    let orders = Vec::from_iter(found.orders.iter().cloned().map(Into::into));
-    let units = units_of(client, out, &orders).await?;
-    out.print(&value, |_| list(&orders, &units))?;
+    let units = units_of(client, out, &found.orders).await?;
+    out.print(&value, |_| list(&found.orders, &units))?;
     let more = if has_more { "; raise --limit to see more orders" } else { "" };
     out.line(&format!("short by {}{more}", found.short_by))
 }

@@ -11,7 +11,7 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_sdk::api::{
     CancelOrder, CommitOrder, ExtendOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn,
-    Order, OrderDetails, OrderPicks, PickLine, SourcedLineBody,
+    Order, OrderPicks, PickLine, SourcedLineBody,
 };
 use holdfast_sdk::model::{
     Currency, EditId, FulfillmentId, GroupId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
@@ -345,7 +345,7 @@ impl OrderCommand {
             Self::List(args) => return args.run(client, out).await,
             Self::AtRisk { row, limit } => return at_risk(client, out, &row, limit).await,
             Self::Place(args) => args.send(client).await?,
-            Self::Get { order } => return print(out, &client.order_details(order).await?),
+            Self::Get { order } => return print(out, &client.get_order(order).await?),
             Self::ReleaseRefund(args) => return print(out, &args.send(client).await?),
             Self::DismissRefund(args) => return print(out, &args.dismiss(client).await?),
             Self::ReverseChargeback(args) => return print(out, &args.reverse(client).await?),
@@ -385,33 +385,8 @@ impl OrderCommand {
             Self::Chargeback(args) => args.send(client).await?,
             Self::Return(args) => args.send(client).await?,
         };
-        print(out, &with_details(client, order).await)
+        print(out, &order)
     }
-}
-
-/// Adds what a write's response type lacks, unless it may have changed since. The write stands even if this read fails.
-async fn with_details(client: &Client, written: Order) -> OrderDetails {
-    let mut order = OrderDetails::from(written);
-    if order.version.is_some()
-        && let Ok(id) = order.order_id.parse()
-        && let Ok(current) = client.order_details(id).await
-    {
-        // A cause never changes, and the order service may have paid its refund already.
-        let is_owed = |id: &String| {
-            order
-                .payments
-                .iter()
-                .any(|it| it.payment_id == *id && matches!(&*it.status, "REFUND_DUE" | "REFUNDED"))
-        };
-        order.refund_causes = current.refund_causes.into_iter().filter(|(id, _)| is_owed(id)).collect();
-        if current.version == order.version {
-            order.held_refunds = current.held_refunds;
-            for (line, current) in order.lines.iter_mut().zip(current.lines) {
-                line.reported = current.reported;
-            }
-        }
-    }
-    order
 }
 
 impl PlaceArgs {

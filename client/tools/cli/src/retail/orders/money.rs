@@ -2,8 +2,8 @@
 
 use clap::Args;
 use holdfast_sdk::api::{
-    ChargebackReversal, NewChargeback, NewRefund, Order, OrderDetails, RefundDismissal, RefundRelease,
-    ReportPayment, ReportRefund,
+    ChargebackReversal, NewChargeback, NewRefund, Order, RefundDismissal, RefundRelease, ReportPayment,
+    ReportRefund,
 };
 use holdfast_sdk::model::{Currency, HoldId, OrderId, PaymentId, Reason, RefundId};
 use holdfast_sdk::{Client, Error};
@@ -169,7 +169,7 @@ impl RefundArgs {
 }
 
 impl HeldRefundArgs {
-    pub async fn dismiss(self, client: &Client) -> Result<OrderDetails, Error> {
+    pub async fn dismiss(self, client: &Client) -> Result<Order, Error> {
         let mut body = RefundDismissal::new();
         body.payment_id = self.payment;
         body.refund_id = self.refund_id;
@@ -179,7 +179,7 @@ impl HeldRefundArgs {
 }
 
 impl ReleaseRefundArgs {
-    pub async fn send(self, client: &Client) -> Result<OrderDetails, Error> {
+    pub async fn send(self, client: &Client) -> Result<Order, Error> {
         let mut body = RefundRelease::new();
         body.payment_id = self.held.payment;
         body.refund_id = self.held.refund_id;
@@ -191,7 +191,7 @@ impl ReleaseRefundArgs {
 }
 
 impl ChargebackArgs {
-    pub async fn reverse(self, client: &Client) -> Result<OrderDetails, Error> {
+    pub async fn reverse(self, client: &Client) -> Result<Order, Error> {
         let mut body = ChargebackReversal::new(self.payment);
         body.if_version = self.guard.if_version;
         client.reverse_chargeback(self.order, &body).await

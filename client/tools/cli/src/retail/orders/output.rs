@@ -7,10 +7,10 @@ use holdfast_engines::output::amounts::by_unit;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::row_name;
 use holdfast_engines::output::tables::{hold_lines, numbers, or_blank, sparse_table};
-use holdfast_sdk::api::{HeldRefund, OrderDetails, OrderEdit, OrderLine, OrderUnits, Refund};
+use holdfast_sdk::api::{HeldRefund, HoldLine, Order, OrderEdit, OrderUnits, Refund};
 
 /// Prints an order's lines and status, followed by its labels and its history.
-pub fn print(out: &Output, order: &OrderDetails) -> CliResult {
+pub fn print(out: &Output, order: &Order) -> CliResult {
     out.print(order, |order| hold_lines(&order.lines))?;
     let left = match (order.status.as_str(), order.expires_in_ms) {
         ("PLACED", Some(ms)) => format!(", {ms} ms left"),
@@ -22,11 +22,7 @@ pub fn print(out: &Output, order: &OrderDetails) -> CliResult {
         let key = refund_key(payment.idempotency_key.as_deref());
         let kind = if payment.partial { "partial payment" } else { "payment" };
         let chargeback = if payment.charged_back { " (charged back)" } else { "" };
-        let cause = order
-            .refund_causes
-            .get(&payment.payment_id)
-            .map(|cause| format!(" ({cause})"))
-            .unwrap_or_default();
+        let cause = payment.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
         format!(", {kind} {}{amount} {}{cause}{chargeback}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
@@ -140,9 +136,9 @@ pub fn units(lines: &[OrderUnits]) -> String {
 }
 
 /// Formats orders, one per line.
-pub fn list(orders: &[OrderDetails], units: &Units) -> Table {
-    let line = |order: &OrderDetails| {
-        let total = |qty: fn(&OrderLine) -> u64| {
+pub fn list(orders: &[Order], units: &Units) -> Table {
+    let line = |order: &Order| {
+        let total = |qty: fn(&HoldLine) -> u64| {
             units.total(order.lines.iter().map(|line| (&line.item_id, qty(line)))).to_vec()
         };
         let unless_zero = |total: Vec<_>| or_blank((!total.is_empty()).then(|| by_unit(&total)));
@@ -180,7 +176,7 @@ pub fn list(orders: &[OrderDetails], units: &Units) -> Table {
     numbers(sparse_table(&always, &optional, orders.iter().map(line).collect()), 5)
 }
 
-fn amounts_due(order: &OrderDetails) -> String {
+fn amounts_due(order: &Order) -> String {
     let payments =
         order.payments.iter().map(|it| (&it.status, amount(it.amount_minor, it.currency.as_deref())));
     let refunds = order.refunds.iter().map(|it| (&it.status, refund_amount(it)));
@@ -189,7 +185,7 @@ fn amounts_due(order: &OrderDetails) -> String {
     Vec::from_iter(text).join(" + ")
 }
 
-fn amounts_held(order: &OrderDetails) -> String {
+fn amounts_held(order: &Order) -> String {
     let held = order.held_refunds.iter().map(|held| {
         let amount = amount(held.amount_minor, held.currency.as_deref());
         format!("{} ({})", amount.strip_prefix(' ').unwrap_or("unpriced"), held.cause)
@@ -198,7 +194,7 @@ fn amounts_held(order: &OrderDetails) -> String {
 }
 
 /// When an order's last backordered unit is expected, if all of them have a date. The cluster's times are in UTC, so they sort as text.
-fn expected_at(order: &OrderDetails) -> Option<&String> {
+fn expected_at(order: &Order) -> Option<&String> {
     let waiting = order.lines.iter().filter(|line| line.backordered.is_some());
     waiting.map(|line| line.expected_at.as_ref()).collect::<Option<Vec<_>>>()?.into_iter().max()
 }

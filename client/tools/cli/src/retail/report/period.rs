@@ -24,7 +24,7 @@ pub struct PeriodArgs {
     store: Option<StoreId>,
     #[command(flatten)]
     period: Period,
-    /// Also write the table's lines to this file: .csv, .jsonl or .parquet
+    /// Also write the table's lines to this file: .csv, .xlsx, .jsonl or .parquet
     #[arg(long)]
     file: Option<PathBuf>,
 }

@@ -27,7 +27,7 @@ pub struct ValueArgs {
     /// Time zone of a date in --at, such as Europe/London [default: UTC]
     #[arg(long, value_name = "ZONE", requires = "at")]
     time_zone: Option<String>,
-    /// Also write a line for each store and category to this file: .csv, .jsonl or .parquet
+    /// Also write a line for each store and category to this file: .csv, .xlsx, .jsonl or .parquet
     #[arg(long)]
     file: Option<PathBuf>,
 }
@@ -46,7 +46,7 @@ pub struct ItemArgs {
     /// Maximum number of items in the table. -o json and --file always have all of them
     #[arg(long, default_value_t = 100)]
     limit: usize,
-    /// Also write a line for each item to this file: .csv, .jsonl or .parquet
+    /// Also write a line for each item to this file: .csv, .xlsx, .jsonl or .parquet
     #[arg(long)]
     file: Option<PathBuf>,
 }

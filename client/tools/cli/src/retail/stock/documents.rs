@@ -6,9 +6,7 @@ use clap::{Args, Subcommand};
 use holdfast_engines::cluster::transfers;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
-use holdfast_sdk::api::{
-    BatchCommand, RequestShipment, TransferCancellation, TransferDetails, TransferReceipt,
-};
+use holdfast_sdk::api::{BatchCommand, RequestShipment, Transfer, TransferCancellation, TransferReceipt};
 use holdfast_sdk::model::{Command, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
 
@@ -107,7 +105,7 @@ impl DocumentCommand {
     }
 
     /// Each command states its line's version, so that nothing is booked if somebody else has changed the document meanwhile.
-    fn commands(&self, lines: &[TransferDetails]) -> Result<Option<Vec<Command>>, Failure> {
+    fn commands(&self, lines: &[Transfer]) -> Result<Option<Vec<Command>>, Failure> {
         let mut commands = Vec::new();
         match self {
             Self::Show(_) => return Ok(None),
@@ -136,7 +134,7 @@ impl DocumentCommand {
                 }
             }
             Self::Cancel { reason, .. } => {
-                let has_not_left = |line: &TransferDetails| {
+                let has_not_left = |line: &Transfer| {
                     line.status == "REQUESTED"
                         || (line.status == "SHIPPED" && line.from_store_id.is_empty() && line.received == 0)
                 };
@@ -152,7 +150,7 @@ impl DocumentCommand {
 }
 
 impl Document {
-    async fn read(&self, client: &Client) -> Result<Vec<TransferDetails>, Error> {
+    async fn read(&self, client: &Client) -> Result<Vec<Transfer>, Error> {
         let mut query = TransferQuery::default();
         query.reference = Some(self.reference.clone());
         (query.from_store_id, query.to_store_id) = (self.from.clone(), self.to.clone());
@@ -164,10 +162,10 @@ impl Document {
 }
 
 fn select<'a>(
-    lines: &'a [TransferDetails],
+    lines: &'a [Transfer],
     what: &str,
-    is_selected: impl Fn(&TransferDetails) -> bool,
-) -> Result<Vec<&'a TransferDetails>, Failure> {
+    is_selected: impl Fn(&Transfer) -> bool,
+) -> Result<Vec<&'a Transfer>, Failure> {
     let selected = Vec::from_iter(lines.iter().filter(|line| is_selected(line)));
     if selected.is_empty() {
         Err(Failure::Check(format!("the document has no {what}")))
@@ -190,9 +188,9 @@ fn check_one_store<'a>(stores: impl Iterator<Item = &'a String>, flag: &str) -> 
 
 /// Pairs each line with the quantity that `exceptions` state for its item, if any.
 fn with_quantities<'a>(
-    lines: Vec<&'a TransferDetails>,
+    lines: Vec<&'a Transfer>,
     exceptions: &[(ItemId, u64)],
-) -> Result<Vec<(&'a TransferDetails, Option<u64>)>, Failure> {
+) -> Result<Vec<(&'a Transfer, Option<u64>)>, Failure> {
     let mut stated = HashMap::new();
     for (item, qty) in exceptions {
         let fault = match lines.iter().filter(|line| line.item_id == item.as_str()).count() {
@@ -206,6 +204,6 @@ fn with_quantities<'a>(
     Ok(lines.into_iter().map(|line| (line, stated.get(line.item_id.as_str()).copied())).collect())
 }
 
-fn id_of(line: &TransferDetails) -> Result<TransferId, Error> {
+fn id_of(line: &Transfer) -> Result<TransferId, Error> {
     line.transfer_id.parse().map_err(|error| Error::Protocol(format!("{}: {error}", line.transfer_id)))
 }

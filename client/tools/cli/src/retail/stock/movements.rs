@@ -7,7 +7,7 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::CliResult;
 use holdfast_engines::output::row_name::{self, RowId};
 use holdfast_engines::output::tables::{self, numbers, table};
-use holdfast_sdk::api::{NewReversal, RecordDetails};
+use holdfast_sdk::api::{NewReversal, Record};
 use holdfast_sdk::model::{Actor, Description, ItemId, Reason, Reference, StoreId};
 use holdfast_sdk::{Client, MovementQuery};
 
@@ -55,14 +55,13 @@ impl Movements {
             || self.document_number.is_some()
             || self.actor.is_some()
             || self.staff.is_some();
-        let found: Vec<RecordDetails> = match (row_name::filter(self.row, self.store, self.item), self.at_seq)
-        {
+        let found: Vec<Record> = match (row_name::filter(self.row, self.store, self.item), self.at_seq) {
             ((Some(store), Some(item)), Some(seq)) => {
                 let then = client.row_at(&store, &item, seq).await?;
                 return out.print(&then, past_row_table);
             }
             ((Some(store), Some(item)), None) if self.after.is_none() && !is_filtered => {
-                client.history_with_details(&store, &item).take(wanted).try_collect().await?
+                client.history(&store, &item).take(wanted).try_collect().await?
             }
             (filter, _) => {
                 let mut query = MovementQuery::default();
@@ -71,14 +70,12 @@ impl Movements {
                 (query.actor, query.staff) = (self.actor, self.staff);
                 let found = paging::collect(wanted, async |after: Option<u64>, size| {
                     (query.after, query.limit) = (after.or(self.after), Some(size));
-                    client.find_movement_details(&query).await.map(|page| (page.movements, page.next))
+                    client.find_movements(&query).await.map(|page| (page.movements, page.next))
                 });
                 found.await?
             }
         };
-        paging::print(out, &found, self.limit, |shown| {
-            tables::records(&Vec::from_iter(shown.iter().map(|details| details.record.clone())))
-        })
+        paging::print(out, &found, self.limit, tables::records)
     }
 }
 

@@ -5,9 +5,7 @@ use futures_util::TryStreamExt;
 use holdfast_engines::clock;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
-use holdfast_sdk::api::{
-    Adjustment, Count, NewReceipt, NewSale, NewSku, OffSale, Row, RowDetails, RowPolicy, time,
-};
+use holdfast_sdk::api::{Adjustment, Count, NewReceipt, NewSale, NewSku, OffSale, Row, RowPolicy, time};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, Error, RowQuery};
 
@@ -250,8 +248,9 @@ impl Sku {
             }
             Self::Get(row) => {
                 let (row, off_sale) =
-                    (client.row_details(&row.store, &row.item).await?, off_sale(client, out).await?);
-                return out.print(&row, |row| tables::rows_with(&[row.clone().into()], off_sale.as_ref()));
+                    (client.row(&row.store, &row.item).await?, off_sale(client, out).await?);
+                return out
+                    .print(&row, |row| tables::rows_with(std::slice::from_ref(row), off_sale.as_ref()));
             }
             Self::Adjust { row, reason, to_supplier, reference, expected_version, occurred } => {
                 let mut body = Adjustment::new(row.rest.0, reason);
@@ -326,17 +325,15 @@ async fn list(
         (Some(store), _) => {
             let rows = paging::collect(usize::MAX, async |after, size| {
                 (query.after, query.limit) = (after, Some(size));
-                client.find_row_details(&store, &query).await.map(|page| (page.rows, page.next))
+                client.find_rows(&store, &query).await.map(|page| (page.rows, page.next))
             });
             rows.await?
         }
-        (None, Some(item)) => client.row_details_of_item(&item).try_collect().await?,
-        (None, None) => client.oversold_row_details().try_collect().await?,
+        (None, Some(item)) => client.rows_of_item(&item).try_collect().await?,
+        (None, None) => client.oversold_rows().try_collect().await?,
     };
     let off_sale = off_sale(client, out).await?;
-    out.print(&rows, |rows: &Vec<RowDetails>| {
-        tables::rows_with(&Vec::from_iter(rows.iter().cloned().map(Row::from)), off_sale.as_ref())
-    })
+    out.print(&rows, |rows: &Vec<Row>| tables::rows_with(rows, off_sale.as_ref()))
 }
 
 /// Reads what a table of rows flags as off sale.

@@ -10,7 +10,7 @@ use holdfast_engines::output::{Output, tables};
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{
     NewShipment, RequestShipment, Transfer, TransferCancellation, TransferChange, TransferClosure,
-    TransferDetails, TransferReceipt,
+    TransferReceipt,
 };
 use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
@@ -313,7 +313,7 @@ impl ListArgs {
         }
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
-            client.find_transfer_details(&query).await.map(|page| (page.transfers, page.next))
+            client.find_transfers(&query).await.map(|page| (page.transfers, page.next))
         });
         paging::print(out, &found.await?, self.limit, tables::transfers)
     }
@@ -346,7 +346,7 @@ impl TransferCommand {
                 body.supplier = supplier;
                 details.send(client, body).await?
             }
-            Self::Get { transfer } => return print(out, &client.transfer_details(transfer).await?),
+            Self::Get { transfer } => return print(out, &client.get_transfer(transfer).await?),
             Self::Change { transfer, expected_at, no_expected_at, qty, guard } => {
                 let mut body = TransferChange::new();
                 body.expected_at = (no_expected_at || expected_at.is_some()).then_some(expected_at);
@@ -373,21 +373,11 @@ impl TransferCommand {
                 client.cancel_shipment(transfer, &body).await?
             }
         };
-        print(out, &with_details(client, transfer).await)
+        print(out, &transfer)
     }
 }
 
-/// Adds what a write's response type lacks, unless the transfer has changed since. The write stands even if this read fails.
-async fn with_details(client: &Client, written: Transfer) -> TransferDetails {
-    let Ok(id) = written.transfer_id.parse() else { return written.into() };
-    let current = client.transfer_details(id).await.ok();
-    let is_same = |current: &TransferDetails| {
-        written == Transfer { reference: written.reference.clone(), ..current.clone().into() }
-    };
-    current.filter(is_same).unwrap_or_else(|| written.into())
-}
-
-fn print(out: &Output, transfer: &TransferDetails) -> CliResult {
+fn print(out: &Output, transfer: &Transfer) -> CliResult {
     out.print(transfer, |transfer| tables::transfers(std::slice::from_ref(transfer)))?;
     if let Some(version) = transfer.version {
         out.note(&format!("version {version}"));

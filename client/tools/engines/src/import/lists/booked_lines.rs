@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_files::columns::{TransferKind, TransferLine};
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::api::time;
-use holdfast_sdk::api::{ErrorCode, Movement, Record, TransferDetails};
+use holdfast_sdk::api::{ErrorCode, Movement, Record, Transfer};
 use holdfast_sdk::model::{ReasonCode, TransferId, is_same_name, name_key, spelling_key};
 use holdfast_sdk::{Client, Error, MovementQuery, TransferQuery};
 
@@ -33,7 +33,7 @@ pub async fn find(
     if line.to.is_none() {
         return Ok(returned_qty(client, line).await?.map_or(Booking::None, of_qty));
     }
-    let transfer = match client.transfer_details(id).await {
+    let transfer = match client.get_transfer(id).await {
         Err(error) if error.code() == Some(ErrorCode::UnknownTransfer) => {
             under_another_id(client, line).await?
         }
@@ -51,7 +51,7 @@ pub async fn find(
     })
 }
 
-fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -> Option<Message> {
+fn conflict(kind: TransferKind, line: &TransferLine, booked: &Transfer) -> Option<Message> {
     let suppliers = line.supplier.as_ref().zip(booked.supplier.as_ref());
     // A workbook's times have no milliseconds, and its midnight is read as a date, which means 23:59.
     let is_redated = || {
@@ -72,7 +72,7 @@ fn conflict(kind: TransferKind, line: &TransferLine, booked: &TransferDetails) -
 }
 
 /// Finds the line in its document, which a plan or a person may have entered already, with its reference spelled differently.
-async fn under_another_id(client: &Client, line: &TransferLine) -> Result<Option<TransferDetails>, Error> {
+async fn under_another_id(client: &Client, line: &TransferLine) -> Result<Option<Transfer>, Error> {
     if line.id.is_some() {
         return Ok(None);
     }
@@ -81,7 +81,7 @@ async fn under_another_id(client: &Client, line: &TransferLine) -> Result<Option
     query.item_id = Some(line.item.clone());
     query.with_reference = true;
     let found = [transfers::requests(client, query.clone()).await?, transfers::all(client, query).await?];
-    let is_line = |it: &TransferDetails| {
+    let is_line = |it: &Transfer| {
         let suppliers = line.supplier.as_ref().zip(it.supplier.as_ref());
         it.status != "CANCELLED"
             && it.from_store_id.is_empty() == line.from.is_none()
@@ -111,7 +111,7 @@ fn may_be_same_supplier(one: &str, other: &str) -> bool {
 }
 
 /// The deliveries that the ledger has under the line's exact reference. Unlike the list, it includes archived ones.
-async fn announced_deliveries(client: &Client, line: &TransferLine) -> Result<Vec<TransferDetails>, Error> {
+async fn announced_deliveries(client: &Client, line: &TransferLine) -> Result<Vec<Transfer>, Error> {
     let mut found = Vec::new();
     if line.from.is_some() || line.reference.is_none() {
         return Ok(found);
@@ -127,7 +127,7 @@ async fn announced_deliveries(client: &Client, line: &TransferLine) -> Result<Ve
     .await?;
     ids.dedup();
     for id in ids {
-        match client.transfer_details(id).await {
+        match client.get_transfer(id).await {
             Err(error) if error.code() == Some(ErrorCode::UnknownTransfer) => {}
             transfer => found.push(transfer?),
         }

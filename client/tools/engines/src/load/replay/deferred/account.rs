@@ -314,14 +314,19 @@ mod tests {
         assert_eq!(account.value()["replay"], expected);
     }
 
+    fn changed<T>(mut value: T, change: impl FnOnce(&mut T)) -> T {
+        change(&mut value);
+        value
+    }
+
     #[test]
     fn every_difference_in_a_row_fails() {
         for (row, unaccounted) in [
-            (Some(Row { sold: 5, on_hand: 6, ..row() }), 1),
-            (Some(Row { received: 4, counted: -2, ..row() }), 2),
-            (Some(Row { adjusted: 0, on_hand: 8, ..row() }), 1),
-            (Some(Row { reserved: 3, ..row() }), 3),
-            (Some(Row { committed: 1, ..row() }), 0),
+            (Some(changed(row(), |it| (it.sold, it.on_hand) = (5, 6))), 1),
+            (Some(changed(row(), |it| (it.received, it.counted) = (4, -2))), 2),
+            (Some(changed(row(), |it| (it.adjusted, it.on_hand) = (0, 8))), 1),
+            (Some(changed(row(), |it| it.reserved = 3)), 3),
+            (Some(changed(row(), |it| it.committed = 1)), 0),
             (None, 10),
         ] {
             let account = account(&SHELF, row, Some(order()));
@@ -332,9 +337,9 @@ mod tests {
     #[test]
     fn every_difference_in_an_order_fails() {
         for (order, unaccounted) in [
-            (Some(Order { refunds: Vec::new(), ..order() }), 1),
-            (Some(Order { refund_due: true, ..order() }), 0),
-            (Some(Order { status: "PAID".to_owned(), ..order() }), 0),
+            (Some(changed(order(), |it| it.refunds = Vec::new())), 1),
+            (Some(changed(order(), |it| it.refund_due = true)), 0),
+            (Some(changed(order(), |it| it.status = "PAID".to_owned())), 0),
             (None, 5),
         ] {
             let account = account(&SHELF, Some(row()), order);
