@@ -229,7 +229,7 @@ export interface components {
     };
     /** Cancels a transfer. */
     Cancel: {
-      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
       /** When the goods were back in the source store, in RFC 3339. */
       occurredAt?: string | null;
@@ -244,7 +244,7 @@ export interface components {
       chargedBack?: PaymentId[] | null;
       /** The currency of the amount. */
       currency?: Currency | null;
-      /** With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes `amountMinor` and `refund: false`, and needs model version 9. */
+      /** With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes `amountMinor` and `refund: false`. */
       holdRefund?: boolean | null;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
@@ -277,9 +277,9 @@ export interface components {
     };
     /** Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed. */
     CatalogEntry: {
-      /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+      /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. */
       attributes?: Metadata | null;
-      /** The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      /** The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. */
       category?: Reference | null;
       /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
       codes?: ItemCode[];
@@ -287,9 +287,9 @@ export interface components {
       components?: Component[];
       /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
       correction?: boolean;
-      /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      /** The current cost. If absent, it stays as it is. Null removes it. */
       cost?: ItemCost | null;
-      /** The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed cost applies from now. Needs model version 10. */
+      /** The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed cost applies from now. */
       costFrom?: string | null;
       /** If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
@@ -297,7 +297,7 @@ export interface components {
       keepQuantities?: boolean;
       /** The name that people know the item by. */
       name?: ItemName | null;
-      /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. */
+      /** Who supplies the item. If absent, it stays as it is. Null removes it. */
       supplier?: Reference | null;
       /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
       tracked?: boolean | null;
@@ -352,11 +352,9 @@ export interface components {
       codeQty?: Quantity | null;
       /** The entries, in the order in which they were first put. */
       items: CatalogItem[];
-      /** With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog. */
-      kitsDigest?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
-      /** With `rowless=true`, a hash of all such entries. */
+      /** With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog. */
       rowlessDigest?: string | null;
       /** True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight. */
       weightRequired?: boolean;
@@ -406,9 +404,9 @@ export interface components {
     Close: {
       /** If given, the request is refused unless this many units are in transit. */
       ifOpenQty?: number | null;
-      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
-      /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before. */
+      /** When the units were found to be missing, in RFC 3339. It dates the loss. */
       occurredAt?: string | null;
       /** The reason for the shortfall. */
       reason: Reason;
@@ -430,7 +428,7 @@ export interface components {
     CommitOrder: {
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
-      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits. Needs model version 10. */
+      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
@@ -448,7 +446,7 @@ export interface components {
       force?: boolean;
       /** The hold to confirm. */
       holdId: HoldId;
-      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. `REFUSE` needs model version 10. */
+      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
       occurredAt?: string | null;
@@ -461,7 +459,7 @@ export interface components {
     ConfirmHold: {
       /** Whether the sale may take blocked units. */
       force?: boolean;
-      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. `REFUSE` needs model version 10. */
+      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** The lines to confirm. If absent, everything still reserved is confirmed. */
       lines?: LineBody[] | null;
@@ -479,7 +477,7 @@ export interface components {
       bookEntry?: boolean;
       /** The quantity that was counted. */
       counted: number;
-      /** How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId` and model version 9. */
+      /** How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`. */
       deficit?: number;
       /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
       eventId?: EventId | null;
@@ -555,7 +553,7 @@ export interface components {
     };
     /** The caller's id for a device or a person that counts. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     CounterId: string;
-    /** Says how far a device or a person is with counting. Needs model version 8. */
+    /** Says how far a device or a person is with counting. */
     CounterReport: {
       /** The caller's id. A known id replaces that counter's report. */
       counterId: CounterId;
@@ -590,7 +588,7 @@ export interface components {
       at: string;
       /** The message as base64. */
       bodyBase64: string;
-      /** A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`. */
+      /** A code such as `unknown_item`. */
       cause?: string | null;
       /** The barcode that it is about. */
       code?: Code | null;
@@ -654,7 +652,7 @@ export interface components {
     DeadLetterPage: {
       /** The dead letters, in creation order. */
       deadLetters: DeadLetter[];
-      /** The `after` value for the next page, or null on the last page. */
+      /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
     };
     /** The dead letter that was stored, requeued or deleted. */
@@ -738,7 +736,7 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 10,000 stores, or to 1,000 below model version 8. - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it. - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do. - `unit_conflict`: The item has quantities whose meaning would change with its unit. - `weight_required`: The item is weighed, and neither its label nor the event states a weight. - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many. - `item_merged`: The id is an alias, so it takes no row and no catalog entry. - `store_not_monitored`: The store sends no heartbeats, so no agent would learn of the change. */
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 10,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it. - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do. - `unit_conflict`: The item has quantities whose meaning would change with its unit. - `weight_required`: The item is weighed, and neither its label nor the event states a weight. - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many. - `item_merged`: The id is an alias, so it takes no row and no catalog entry. - `store_not_monitored`: The store sends no heartbeats, so no agent would learn of the change. */
     ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment" | "unknown_run" | "merge_conflict" | "unit_conflict" | "weight_required" | "invalid_scale_label" | "item_merged" | "store_not_monitored";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
@@ -865,7 +863,7 @@ export interface components {
     GroupStores: {
       /** The stores in order of preference. A repeated store keeps its first position. */
       storeIds: StoreId[];
-      /** How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing one keeps its strategy. It needs model version 8. */
+      /** How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing one keeps its strategy. */
       strategy?: Strategy | null;
     };
     /** A dead letter without its body. */
@@ -907,21 +905,21 @@ export interface components {
     };
     /** Says that a store has delivered all of its events up to some time. */
     Heartbeat: {
-      /** What the agent reports about itself and its till. Needs model version 9. */
+      /** What the agent reports about itself and its till. */
       agent?: AgentReport | null;
       /** An id of the sending process, by which the cluster notices two agents for one store. */
       agentId?: Reference | null;
       /** The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`. */
       backlog?: number;
-      /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its history, so only later events need to be sent again. Needs model version 8. */
+      /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its history, so only later events need to be sent again. */
       checkpoint?: Reference | null;
-      /** The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9. */
+      /** The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. */
       closedNotices?: DeadLetterId[];
       /** That time, in RFC 3339. A time in the future counts as now. */
       completeThrough: string;
       /** The age of `completeThrough` at which the store becomes silent. The default is 180. */
       silentAfterSeconds?: number | null;
-      /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. */
+      /** What needs an operator in the store, such as an export that has stopped. */
       warning?: Reference | null;
     };
     /** A refund that is not due until a person releases it. */
@@ -1152,7 +1150,7 @@ export interface components {
       /** The total in the new lines. */
       requested: number;
     };
-    /** Gives an API key a new secret. It needs model version 9. */
+    /** Gives an API key a new secret. */
     KeyRotation: {
       /** How long the old secrets stay valid, unless they expire sooner. Defaults to a day, and 0 ends them at once. */
       overlapSeconds?: number | null;
@@ -1170,7 +1168,7 @@ export interface components {
     };
     /** Books the held items of a posted stocktake. */
     LatePosting: {
-      /** If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the stocktake's `version`. */
       ifVersion?: number | null;
     };
     /** The terms of an item's launch. */
@@ -1354,7 +1352,7 @@ export interface components {
       committed?: number | null;
       /** The sequence number of the movement that this one reverses or cancels. */
       corrects?: number | null;
-      /** For a count: the units that were counted. Absent before model version 8. */
+      /** For a count: the units that were counted. Absent on records from before release 0.4. */
       counted?: number | null;
       /** The id that the store assigned to the event that caused the movement. */
       eventId?: string | null;
@@ -1386,11 +1384,11 @@ export interface components {
       reason?: string | null;
       /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes. */
       reasonCode?: string | null;
-      /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
+      /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2. */
       receiptKind?: string | null;
       /** An external reference, such as a document number. */
       reference?: string | null;
-      /** `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10. */
+      /** `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6. */
       reporter?: string | null;
       /** The row's reserved quantity after the movement. */
       reserved: number;
@@ -1402,7 +1400,7 @@ export interface components {
       runId?: string | null;
       /** The safety stock that a policy change set. */
       safetyStock?: number | null;
-      /** The row's sellable quantity after the movement. Absent on movements booked before model version 10. */
+      /** The row's sellable quantity after the movement. Absent on movements booked before release 0.6. */
       sellable?: number | null;
       /** The record's sequence number in the ledger. */
       seq: number;
@@ -1527,7 +1525,7 @@ export interface components {
       lines?: LineBody[] | null;
       /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
       occurredAt?: string | null;
-      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. */
       reporter?: Reporter | null;
     };
     /** Reserves stock in a new hold. Each line names a store or a group of stores. */
@@ -1560,7 +1558,7 @@ export interface components {
       /** Whether to take no stock from a store that is silent. */
       liveOnly?: boolean;
     };
-    /** Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10. */
+    /** Begins an item's launch, or replaces both of its terms and keeps its counters. */
     NewLaunch: {
       /** The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit. */
       limitPerOwner?: Quantity | null;
@@ -1575,7 +1573,7 @@ export interface components {
       currency: Currency;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
-      /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+      /** Whether the payment provider has paid the refund already. It is then never due. */
       paid?: boolean;
       /** The payment to refund. Without it, the order's payments share the amount. */
       paymentId?: PaymentId | null;
@@ -1596,7 +1594,7 @@ export interface components {
       occurredAt?: string | null;
       /** A free-text reason, which is also the reason of the block. */
       reason?: Reason | null;
-      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. */
       reporter?: Reporter | null;
       /** The caller's id for the return, which makes retries idempotent. */
       returnId: ReturnId;
@@ -1628,9 +1626,9 @@ export interface components {
     };
     /** Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store. */
     NewStocktake: {
-      /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+      /** Whether pages hide the book figures from those who count. The API still returns them. */
       blind?: boolean;
-      /** Covers only the items of this category, up to 10,000. Needs model version 9. */
+      /** Covers only the items of this category, up to 10,000. */
       category?: Reference | null;
       /** Covers only these items. */
       itemIds?: ItemId[] | null;
@@ -1643,7 +1641,7 @@ export interface components {
       /** The store that is counted. */
       storeId: StoreId;
     };
-    /** Stops the sale of an item and its kits in every store. Needs model version 9. */
+    /** Stops the sale of an item and its kits in every store. */
     NewStopSale: {
       /** What staff are told, such as the number of a recall. */
       reason: Reason;
@@ -1654,7 +1652,7 @@ export interface components {
     NewSubscription: {
       /** A human-readable description. */
       description?: Description | null;
-      /** Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`. */
+      /** Whether order events are sent instead of movements. It excludes `signals`. */
       orderEvents?: boolean;
       /** The secret with which webhook messages are signed. */
       secret: Secret;
@@ -1669,7 +1667,7 @@ export interface components {
     };
     /** The units of one item that were found in one place. It names the item by `itemId` or by `code`. */
     NewTally: {
-      /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8. */
+      /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. */
       acceptLate?: boolean;
       /** A barcode of the item. */
       code?: Code | null;
@@ -1708,7 +1706,7 @@ export interface components {
       reason?: Reason | null;
       /** The business document behind the transfer, such as a purchase order. */
       reference?: Reference | null;
-      /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs model version 9. */
+      /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. */
       requested?: boolean;
       /** The name of the supplier of a delivery. */
       supplier?: Reference | null;
@@ -1761,7 +1759,7 @@ export interface components {
       cancellations?: OrderCancellation[];
       /** When the order was committed without a payment, in RFC 3339. */
       committedAt?: string | null;
-      /** When the order was placed, in RFC 3339. Absent on orders from before model version 7. */
+      /** When the order was placed, in RFC 3339. Absent on orders from before release 0.3. */
       createdAt?: string | null;
       /** The edits, oldest first. Absent if there are none. */
       edits?: OrderEdit[];
@@ -1807,7 +1805,7 @@ export interface components {
       returns?: Return[];
       /** `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `COMMITTED` or `FULFILLED`. */
       status: string;
-      /** A number that rises with every change of the order, for `ifVersion`. Absent before model version 8. */
+      /** A number that rises with every change of the order, for `ifVersion`. Absent on records from before release 0.4. */
       version?: number | null;
       /** The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none. */
       withdrawnPayments?: string[];
@@ -1835,7 +1833,7 @@ export interface components {
       removed: OrderUnits[];
       /** The sequence number of the order event that recorded it. */
       seq: number;
-      /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model version 10. */
+      /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and on records from before release 0.6. */
       weighed?: OrderUnits[];
     };
     /** A ledger record of one change to one order. */
@@ -1874,7 +1872,7 @@ export interface components {
       seq: number;
       /** The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. */
       status: string;
-      /** The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7. */
+      /** The stores in which the order has a line, or had one before this event replaced its lines. Absent on records from before release 0.3. */
       storeIds?: string[];
     };
     /** The next order events of a store or of the whole chain. */
@@ -1899,7 +1897,7 @@ export interface components {
     OrderId: string;
     /** A page of orders. */
     OrderPage: {
-      /** The `after` value for the next page, or null on the last page. */
+      /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
       /** The orders, in creation order. */
       orders: Order[];
@@ -1939,15 +1937,15 @@ export interface components {
       amountMinor?: number | null;
       /** The currency of the amount. */
       currency?: Currency | null;
-      /** The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`. Needs model version 10. */
+      /** The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`. */
       expectedLines?: ExpectedLine[] | null;
       /** The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`. */
       holdId?: HoldId | null;
-      /** What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with `ACCEPT` it buys the order. Needs model version 10. */
+      /** What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with `ACCEPT` it buys the order. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
-      /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing amount. Needs model version 10. */
+      /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing amount. */
       merge?: boolean;
       /** `SUCCEEDED` or `FAILED`. */
       outcome: "SUCCEEDED" | "FAILED";
@@ -1962,8 +1960,8 @@ export interface components {
     Payment: {
       /** The amount in the currency's minor units. */
       amountMinor?: number | null;
-      /** Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent before model version 10. */
-      cause?: string;
+      /** Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent on records from before release 0.6. */
+      cause?: string | null;
       /** Whether the buyer's bank has taken it back. Absent if not. */
       chargedBack?: boolean;
       /** The ISO 4217 code of the payment's currency, such as `EUR`. */
@@ -2054,7 +2052,7 @@ export interface components {
       acceptUntil?: string | null;
       /** Whether several stores may share a group line that no single store can supply. */
       allowSplit?: boolean;
-      /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+      /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
       expectedLines?: ExpectedLine[] | null;
       /** An open hold that becomes the order's hold without releasing its stock. */
       fromHoldId?: HoldId | null;
@@ -2062,7 +2060,7 @@ export interface components {
       fulfillment?: ("IMMEDIATE" | "DEFERRED") | null;
       /** The id of the order's new hold. Without it, one is generated. */
       holdId?: HoldId | null;
-      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and `ACCEPT` places it. Needs model version 10. */
+      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and `ACCEPT` places it. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** The ordered lines. */
       lines?: SourcedLineBody[] | null;
@@ -2091,7 +2089,7 @@ export interface components {
       lowStockAt?: number | null;
       /** Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs. */
       plannedSafetyStock?: number | null;
-      /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is sellable, and needs model version 8. */
+      /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is sellable. */
       rankingBuffer?: number | null;
       /** The number of units that holds may not reserve. */
       safetyStock?: number | null;
@@ -2267,13 +2265,13 @@ export interface components {
       occurredAt?: string | null;
       /** The quantity received. */
       qty: Quantity;
-      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9. */
+      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. */
       qtyCounts?: QtyCounts | null;
       /** A free-text reason. */
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
-      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. */
       reporter?: Reporter | null;
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
@@ -2284,13 +2282,13 @@ export interface components {
       allowExcess?: boolean;
       /** If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that this reporter has yet to report. */
       ifOpenQty?: number | null;
-      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
       /** When the goods arrived, in RFC 3339. */
       occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
       qty?: Quantity | null;
-      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. */
       reporter?: Reporter | null;
     };
     /** The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry. */
@@ -2566,7 +2564,7 @@ export interface components {
     };
     /** A source of reports. Two reports of one reporter are always different goods. - `TILL`: A point of sale, or the agent that reads it. - `STAFF`: A person in the store. - `SYSTEM`: The web shop, the ERP or another central system. */
     Reporter: "TILL" | "STAFF" | "SYSTEM";
-    /** Ships the goods of a requested transfer. Needs model version 9. */
+    /** Ships the goods of a requested transfer. */
     RequestShipment: {
       /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
@@ -3321,7 +3319,7 @@ export interface components {
       counted: number;
       /** The quantity in transit to the row, from other stores and from suppliers. */
       incoming: number;
-      /** In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`. */
+      /** In `GET /snapshot` only: the transfers that make up `incoming`. */
       incomingTransfers?: IncomingTransfer[];
       /** The item that this row counts. */
       itemId: string;
@@ -3395,7 +3393,7 @@ export interface components {
       blocked: number;
       /** The part of `reserved` that paid orders have yet to fulfil. */
       committed: number;
-      /** Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5. */
+      /** Units in transit to the row, from other stores and from suppliers. */
       incoming: number;
       /** The ID of the item whose stock this row tracks. */
       itemId: string;
@@ -3496,17 +3494,17 @@ export interface components {
       eventId?: EventId | null;
       /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
-      /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. */
+      /** The reference or id of the order whose goods were rung up. It need not exist yet. */
       orderReference?: Reference | null;
       /** The quantity sold. */
       qty: Quantity;
-      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9. */
+      /** If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. */
       qtyCounts?: QtyCounts | null;
       /** A free-text note, such as why or where the sale happened. */
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
-      /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+      /** The reporting system. Goods that several of them report count once. */
       reporter?: Reporter | null;
     };
     /** The layout of the scale labels that start with one prefix. */
@@ -3523,7 +3521,7 @@ export interface components {
     };
     /** The webhook signing secret: a prefix and the base64 of 24 to 64 bytes. */
     Secret: string;
-    /** Ends old secrets of an API key now. It needs model version 9. */
+    /** Ends old secrets of an API key now. */
     SecretExpiry: {
       /** The number of the secret to end. Defaults to all but the newest. */
       number?: number | null;
@@ -3677,7 +3675,7 @@ export interface components {
       committed: number;
       /** The feed cursor for `seq`, which includes the epoch. */
       cursor: string;
-      /** Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5. */
+      /** Units in transit to the row, from other stores and from suppliers. */
       incoming: number;
       /** The ID of the item whose stock this row tracks. */
       itemId: string;
@@ -3866,7 +3864,7 @@ export interface components {
       prefix?: string | null;
       /** Its label. */
       reference?: Reference | null;
-      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8. */
+      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4. */
       runId?: RunId | null;
       /** The number of items that it covers, if it lists them. */
       scopeItems?: number | null;
@@ -3882,7 +3880,7 @@ export interface components {
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
       uncounted?: Uncounted | null;
-      /** A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9. */
+      /** A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5. */
       version?: number | null;
     };
     /** A stocktake. */
@@ -3927,7 +3925,7 @@ export interface components {
     };
     /** Posts a stocktake, optionally only as it was reviewed. */
     StocktakePosting: {
-      /** If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the stocktake's `version`. */
       ifVersion?: number | null;
       /** What happens to the rows that nobody has tallied. */
       uncounted: Uncounted;
@@ -3964,7 +3962,7 @@ export interface components {
       prefix?: string | null;
       /** Its label. */
       reference?: Reference | null;
-      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8. */
+      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4. */
       runId?: RunId | null;
       /** The number of items that it covers, if it lists them. */
       scopeItems?: number | null;
@@ -3980,7 +3978,7 @@ export interface components {
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
       uncounted?: Uncounted | null;
-      /** A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9. */
+      /** A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5. */
       version?: number | null;
     };
     /** The progress of a stocktake. - `OPEN`: It takes tallies. - `POSTING`: The leader is booking its counts. - `POSTED`: Every item has its result. - `CANCELLED`: It ended without changing any stock. */
@@ -4016,7 +4014,7 @@ export interface components {
       /** `PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open. */
       tradingState?: TradingState | null;
     };
-    /** Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9. */
+    /** Creates or changes a store's record. A member that is absent stays as it is, and null removes it. */
     StoreChange: {
       /** The name that people know the store by. */
       name?: ItemName | null;
@@ -4057,7 +4055,7 @@ export interface components {
       /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
       code?: Code | null;
       counted?: number | null;
-      /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9. */
+      /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. */
       delta?: number | null;
       eventId: EventId;
       /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
@@ -4069,10 +4067,10 @@ export interface components {
       occurredAt: string;
       /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
-      /** The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have taken, it stands in place of `orderId`. The units are booked once, even if others report them too. */
+      /** The reference or id of the order whose goods a `SALE` rings up. For a `RETURN` that staff have taken, it stands in place of `orderId`. The units are booked once, even if others report them too. */
       orderReference?: Reference | null;
       qty?: Quantity | null;
-      /** Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9. */
+      /** Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. */
       qtyCounts?: QtyCounts | null;
       reason?: Reason | null;
       reference?: Reference | null;
@@ -4080,7 +4078,7 @@ export interface components {
       replacesItemId?: ItemId | null;
       /** The open units that a `SUBSTITUTION` replaces. */
       replacesQty?: Quantity | null;
-      /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
+      /** Who reports the event. Goods that several reporters tell of are booked once. */
       reporter?: Reporter | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
@@ -4328,7 +4326,7 @@ export interface components {
       qty: number;
       /** The quantity received so far. */
       received: number;
-      /** The reference with which it was created. If that was before model version 8, it is present only in a list with `withReference`, while the ledger has it. */
+      /** The reference with which it was created. If that was before release 0.4, it is present only in a list with `withReference`, while the ledger has it. */
       reference?: string | null;
       /** The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none. */
       reported?: { [key: string]: number; };
@@ -4346,14 +4344,14 @@ export interface components {
       toStoreId: string;
       /** The id that identifies this transfer when it is received, closed or cancelled. */
       transferId: string;
-      /** A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9. */
+      /** A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5. */
       version?: number | null;
     };
     /** Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required. */
     TransferChange: {
       /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
       expectedAt?: string | null;
-      /** If given, the request is refused unless this is still the transfer's `version`. Needs model version 9. */
+      /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
       /** The new total of a supplier's delivery, which includes the units that have arrived. */
       qty?: Quantity | null;
@@ -4415,8 +4413,6 @@ export interface components {
       summary: string;
       /** The model version. */
       version: number;
-      /** What to change in existing programs before the raise. Absent if there is nothing. */
-      warning?: string | null;
     };
     /** A violation of an invariant, found by an audit. */
     Violation: {
@@ -4429,7 +4425,7 @@ export interface components {
     Wanted: {
       /** An optional free-text note, returned when subscriptions are listed. */
       description?: Description | null;
-      /** Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and excludes `signals`. Defaults to `false`. */
+      /** Whether order events are delivered instead of movements. The store `*` then means all stores. It excludes `signals`. Defaults to `false`. */
       orderEvents?: boolean;
       /** The signing secret, generated if omitted. The previous secret stays valid alongside it. */
       secret?: Secret | null;

@@ -176,10 +176,7 @@ class BatchCommandCount(TypedDict):
     counted: ReadOnly[int]
     """The quantity that was counted."""
     deficit: ReadOnly[NotRequired[int]]
-    """
-    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
-    and model version 9.
-    """
+    """How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
@@ -212,17 +209,17 @@ class BatchCommandSale(TypedDict):
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["sale"]]
     orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
+    """The reference or id of the order whose goods were rung up. It need not exist yet."""
     qty: ReadOnly[Quantity]
     """The quantity sold."""
     qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text note, such as why or where the sale happened."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -241,13 +238,13 @@ class BatchCommandReceive(TypedDict):
     qty: ReadOnly[Quantity]
     """The quantity received."""
     qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
@@ -270,7 +267,7 @@ class BatchCommandPolicy(TypedDict):
     rankingBuffer: ReadOnly[NotRequired[int | None]]
     """
     The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-    sellable, and needs model version 8.
+    sellable.
     """
     safetyStock: ReadOnly[NotRequired[int | None]]
     """The number of units that holds may not reserve."""
@@ -317,7 +314,7 @@ class BatchCommandSetGroup(TypedDict):
     strategy: ReadOnly[NotRequired[Strategy | None]]
     """
     How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
-    one keeps its strategy. It needs model version 8.
+    one keeps its strategy.
     """
 
 
@@ -366,10 +363,7 @@ class BatchCommandCommitOrder(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """
-    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-    Needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["commitOrder"]]
@@ -401,7 +395,7 @@ class BatchCommandRequestRefund(TypedDict):
     op: ReadOnly[Literal["requestRefund"]]
     orderId: ReadOnly[OrderId | UUID]
     paid: ReadOnly[NotRequired[bool]]
-    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
+    """Whether the payment provider has paid the refund already. It is then never due."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -493,10 +487,7 @@ class BatchCommandTransfer(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the transfer, such as a purchase order."""
     requested: ReadOnly[NotRequired[bool]]
-    """
-    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-    model version 9.
-    """
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """The name of the supplier of a delivery."""
     toStoreId: ReadOnly[StoreId | UUID]
@@ -506,7 +497,7 @@ class BatchCommandTransfer(TypedDict):
 
 
 class BatchCommandShipTransfer(TypedDict):
-    """Ships the goods of a requested transfer. Needs model version 9."""
+    """Ships the goods of a requested transfer."""
 
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -531,14 +522,14 @@ class BatchCommandReceiveTransfer(TypedDict):
     this reporter has yet to report.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339."""
     op: ReadOnly[Literal["receiveTransfer"]]
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     transferId: ReadOnly[TransferId | UUID]
 
 
@@ -549,7 +540,7 @@ class BatchCommandChangeTransfer(TypedDict):
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     op: ReadOnly[Literal["changeTransfer"]]
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
@@ -563,9 +554,9 @@ class BatchCommandCloseTransfer(TypedDict):
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
+    """When the units were found to be missing, in RFC 3339. It dates the loss."""
     op: ReadOnly[Literal["closeTransfer"]]
     reason: ReadOnly[Reason]
     """The reason for the shortfall."""
@@ -577,7 +568,7 @@ class BatchCommandCancelTransfer(TypedDict):
 
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were back in the source store, in RFC 3339."""
     op: ReadOnly[Literal["cancelTransfer"]]
@@ -594,7 +585,7 @@ class BatchCommandSubscribe(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     op: ReadOnly[Literal["subscribe"]]
     orderEvents: ReadOnly[NotRequired[bool]]
-    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    """Whether order events are sent instead of movements. It excludes `signals`."""
     secret: ReadOnly[Secret]
     """The secret with which webhook messages are signed."""
     signals: ReadOnly[
@@ -675,7 +666,7 @@ class BatchCommandNotice(TypedDict):
 
     cause: ReadOnly[NotRequired[str | None]]
     """
-    The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    The cause by which the notice is grouped and translated, such as `over_receipt`. Without it, the
     cause is the code in `reason`.
     """
     details: ReadOnly[NotRequired[NoticeDetails]]
@@ -704,7 +695,7 @@ class Cancel(TypedDict):
     """Cancels a transfer."""
 
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were back in the source store, in RFC 3339."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -726,9 +717,9 @@ class Close(TypedDict):
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
+    """When the units were found to be missing, in RFC 3339. It dates the loss."""
     reason: ReadOnly[Reason]
     """The reason for the shortfall."""
 
@@ -739,10 +730,7 @@ class CommitOrder(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """
-    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-    Needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
 
@@ -764,10 +752,7 @@ class Confirm(TypedDict):
     holdId: ReadOnly[HoldId | UUID]
     """The hold to confirm."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: ReadOnly[NotRequired[Quantity | None]]
@@ -789,10 +774,7 @@ class Count(TypedDict):
     counted: ReadOnly[int]
     """The quantity that was counted."""
     deficit: ReadOnly[NotRequired[int]]
-    """
-    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
-    and model version 9.
-    """
+    """How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     lastSeenSeq: ReadOnly[NotRequired[int | None]]
@@ -811,7 +793,7 @@ class Count(TypedDict):
 
 
 class CounterReport(TypedDict):
-    """Says how far a device or a person is with counting. Needs model version 8."""
+    """Says how far a device or a person is with counting."""
 
     counterId: ReadOnly[CounterId | UUID]
     """The caller's id. A known id replaces that counter's report."""
@@ -850,7 +832,7 @@ class GroupStores(TypedDict):
     strategy: ReadOnly[NotRequired[Strategy | None]]
     """
     How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
-    one keeps its strategy. It needs model version 8.
+    one keeps its strategy.
     """
 
 
@@ -972,11 +954,11 @@ class NewFulfillment(TypedDict):
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 class NewLaunch(TypedDict):
-    """Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10."""
+    """Begins an item's launch, or replaces both of its terms and keeps its counters."""
 
     limitPerOwner: ReadOnly[NotRequired[Quantity | None]]
     """The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit."""
@@ -994,7 +976,7 @@ class NewRefund(TypedDict):
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     paid: ReadOnly[NotRequired[bool]]
-    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
+    """Whether the payment provider has paid the refund already. It is then never due."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -1017,7 +999,7 @@ class NewReturn(TypedDict):
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1041,9 +1023,9 @@ class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
     blind: ReadOnly[NotRequired[bool]]
-    """Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10."""
+    """Whether pages hide the book figures from those who count. The API still returns them."""
     category: ReadOnly[NotRequired[Reference | UUID | None]]
-    """Covers only the items of this category, up to 10,000. Needs model version 9."""
+    """Covers only the items of this category, up to 10,000."""
     itemIds: ReadOnly[NotRequired[list[ItemId] | list[UUID] | None]]
     """Covers only these items."""
     prefix: ReadOnly[NotRequired[str | None]]
@@ -1057,7 +1039,7 @@ class NewStocktake(TypedDict):
 
 
 class NewStopSale(TypedDict):
-    """Stops the sale of an item and its kits in every store. Needs model version 9."""
+    """Stops the sale of an item and its kits in every store."""
 
     reason: ReadOnly[Reason]
     """What staff are told, such as the number of a recall."""
@@ -1071,7 +1053,7 @@ class NewSubscription(TypedDict):
     description: ReadOnly[NotRequired[Description | None]]
     """A human-readable description."""
     orderEvents: ReadOnly[NotRequired[bool]]
-    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    """Whether order events are sent instead of movements. It excludes `signals`."""
     secret: ReadOnly[Secret]
     """The secret with which webhook messages are signed."""
     signals: ReadOnly[
@@ -1090,7 +1072,7 @@ class NewTally(TypedDict):
     """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
 
     acceptLate: ReadOnly[NotRequired[bool]]
-    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8."""
+    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it."""
     code: ReadOnly[NotRequired[Code | None]]
     """A barcode of the item."""
     itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
@@ -1134,10 +1116,7 @@ class NewTransfer(TypedDict):
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """The business document behind the transfer, such as a purchase order."""
     requested: ReadOnly[NotRequired[bool]]
-    """
-    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-    model version 9.
-    """
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """The name of the supplier of a delivery."""
     toStoreId: ReadOnly[StoreId | UUID]
@@ -1154,23 +1133,20 @@ class PayOrder(TypedDict):
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
-    """
-    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-    Needs model version 10.
-    """
+    """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
-    `ACCEPT` it buys the order. Needs model version 10.
+    `ACCEPT` it buys the order.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: ReadOnly[NotRequired[bool]]
     """
     Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount. Needs model version 10.
+    amount.
     """
     outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
     """`SUCCEEDED` or `FAILED`."""
@@ -1210,13 +1186,13 @@ class Receive(TypedDict):
     qty: ReadOnly[Quantity]
     """The quantity received."""
     qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. A retry may name another."""
 
@@ -1232,13 +1208,13 @@ class ReceiveTransfer(TypedDict):
     this reporter has yet to report.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339."""
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The quantity received. Defaults to everything still in transit."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 class RefundDismissal(TypedDict):
@@ -1303,7 +1279,7 @@ class ReleaseHold(TypedDict):
 
 
 class RequestShipment(TypedDict):
-    """Ships the goods of a requested transfer. Needs model version 9."""
+    """Ships the goods of a requested transfer."""
 
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`."""
@@ -1351,17 +1327,17 @@ class Sale(TypedDict):
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
+    """The reference or id of the order whose goods were rung up. It need not exist yet."""
     qty: ReadOnly[Quantity]
     """The quantity sold."""
     qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text note, such as why or where the sale happened."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 class SourcedLineBody(TypedDict):
@@ -1385,7 +1361,7 @@ class SourcedLineBody(TypedDict):
 
 
 class StoreChange(TypedDict):
-    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9."""
+    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it."""
 
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the store by."""
@@ -1403,7 +1379,7 @@ class TransferChange(TypedDict):
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     qty: ReadOnly[NotRequired[Quantity | None]]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
 
@@ -1458,10 +1434,7 @@ class BatchCommandConfirm(TypedDict):
     holdId: ReadOnly[HoldId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -1552,7 +1525,7 @@ class BatchCommandPlaceOrder(TypedDict):
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
-    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
+    """The basket that was priced, whatever its stores. Another basket is refused with 409."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
@@ -1563,7 +1536,7 @@ class BatchCommandPlaceOrder(TypedDict):
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
     What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
-    `ACCEPT` places it. Needs model version 10.
+    `ACCEPT` places it.
     """
     lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
     """The ordered lines."""
@@ -1634,24 +1607,21 @@ class BatchCommandPayOrder(TypedDict):
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
-    """
-    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-    Needs model version 10.
-    """
+    """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
-    `ACCEPT` it buys the order. Needs model version 10.
+    `ACCEPT` it buys the order.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: ReadOnly[NotRequired[bool]]
     """
     Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount. Needs model version 10.
+    amount.
     """
     op: ReadOnly[Literal["payOrder"]]
     orderId: ReadOnly[OrderId | UUID]
@@ -1683,7 +1653,7 @@ class BatchCommandCancelOrder(TypedDict):
     holdRefund: ReadOnly[NotRequired[bool | None]]
     """
     With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
-    `amountMinor` and `refund: false`, and needs model version 9.
+    `amountMinor` and `refund: false`.
     """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
@@ -1728,7 +1698,7 @@ class BatchCommandFulfilOrder(TypedDict):
     op: ReadOnly[Literal["fulfilOrder"]]
     orderId: ReadOnly[OrderId | UUID]
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 class BatchCommandReturnOrder(TypedDict):
@@ -1748,7 +1718,7 @@ class BatchCommandReturnOrder(TypedDict):
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason, which is also the reason of the block."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     returnId: ReadOnly[ReturnId | UUID]
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1773,9 +1743,9 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     attributes: ReadOnly[NotRequired[Metadata | None]]
-    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are."""
     category: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it."""
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
@@ -1783,11 +1753,11 @@ class BatchCommandPutCatalogItem(TypedDict):
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
-    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
     The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now. Needs model version 10.
+    cost applies from now.
     """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -1799,7 +1769,7 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The name that people know the item by."""
     op: ReadOnly[Literal["putCatalogItem"]]
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
-    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: ReadOnly[NotRequired[bool | None]]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: ReadOnly[NotRequired[Unit | None]]
@@ -1810,7 +1780,7 @@ class BatchCommandHeartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
     agent: ReadOnly[NotRequired[AgentReport | None]]
-    """What the agent reports about itself and its till. Needs model version 9."""
+    """What the agent reports about itself and its till."""
     agentId: ReadOnly[NotRequired[Reference | UUID | None]]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: ReadOnly[NotRequired[int]]
@@ -1818,10 +1788,10 @@ class BatchCommandHeartbeat(TypedDict):
     checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
     """
     How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
+    history, so only later events need to be sent again.
     """
     closedNotices: ReadOnly[NotRequired[list[DeadLetterId] | list[UUID]]]
-    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over."""
     completeThrough: ReadOnly[str | datetime]
     """That time, in RFC 3339. A time in the future counts as now."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
@@ -1830,7 +1800,7 @@ class BatchCommandHeartbeat(TypedDict):
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     storeId: ReadOnly[StoreId | UUID]
     warning: ReadOnly[NotRequired[Reference | UUID | None]]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+    """What needs an operator in the store, such as an export that has stopped."""
 
 
 class BatchCommandStoreEvent(TypedDict):
@@ -1845,7 +1815,7 @@ class BatchCommandStoreEvent(TypedDict):
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: ReadOnly[NotRequired[int | None]]
     delta: ReadOnly[NotRequired[int | None]]
-    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
+    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: ReadOnly[EventId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
@@ -1863,12 +1833,12 @@ class BatchCommandStoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
     """
-    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    The reference or id of the order whose goods a `SALE` rings up. For a `RETURN` that staff have
     taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: ReadOnly[NotRequired[Quantity | None]]
     qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams."""
     reason: ReadOnly[NotRequired[Reason | None]]
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     replacesItemId: ReadOnly[NotRequired[ItemId | UUID | None]]
@@ -1876,7 +1846,7 @@ class BatchCommandStoreEvent(TypedDict):
     replacesQty: ReadOnly[NotRequired[Quantity | None]]
     """The open units that a `SUBSTITUTION` replaces."""
     reporter: ReadOnly[NotRequired[Reporter | None]]
-    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """Who reports the event. Goods that several reporters tell of are booked once."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: ReadOnly[StoreId | UUID]
@@ -1976,7 +1946,7 @@ class CancelOrder(TypedDict):
     holdRefund: ReadOnly[NotRequired[bool | None]]
     """
     With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
-    `amountMinor` and `refund: false`, and needs model version 9.
+    `amountMinor` and `refund: false`.
     """
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
@@ -1998,9 +1968,9 @@ class CatalogEntry(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     attributes: ReadOnly[NotRequired[Metadata | None]]
-    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are."""
     category: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it."""
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
@@ -2008,11 +1978,11 @@ class CatalogEntry(TypedDict):
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
-    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
     The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now. Needs model version 10.
+    cost applies from now.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -2021,7 +1991,7 @@ class CatalogEntry(TypedDict):
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
-    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: ReadOnly[NotRequired[bool | None]]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: ReadOnly[NotRequired[Unit | None]]
@@ -2034,10 +2004,7 @@ class ConfirmHold(TypedDict):
     force: ReadOnly[NotRequired[bool]]
     """Whether the sale may take blocked units."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -2070,7 +2037,7 @@ class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
     agent: ReadOnly[NotRequired[AgentReport | None]]
-    """What the agent reports about itself and its till. Needs model version 9."""
+    """What the agent reports about itself and its till."""
     agentId: ReadOnly[NotRequired[Reference | UUID | None]]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: ReadOnly[NotRequired[int]]
@@ -2078,16 +2045,16 @@ class Heartbeat(TypedDict):
     checkpoint: ReadOnly[NotRequired[Reference | UUID | None]]
     """
     How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
+    history, so only later events need to be sent again.
     """
     closedNotices: ReadOnly[NotRequired[list[DeadLetterId] | list[UUID]]]
-    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over."""
     completeThrough: ReadOnly[str | datetime]
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: ReadOnly[NotRequired[int | None]]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     warning: ReadOnly[NotRequired[Reference | UUID | None]]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+    """What needs an operator in the store, such as an export that has stopped."""
 
 
 class NewHold(TypedDict):
@@ -2146,7 +2113,7 @@ class PlaceOrder(TypedDict):
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
-    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
+    """The basket that was priced, whatever its stores. Another basket is refused with 409."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
@@ -2156,7 +2123,7 @@ class PlaceOrder(TypedDict):
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
     What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
-    `ACCEPT` places it. Needs model version 10.
+    `ACCEPT` places it.
     """
     lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
     """The ordered lines."""

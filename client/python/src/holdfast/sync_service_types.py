@@ -275,7 +275,7 @@ request may have taken effect.
 - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
 - `groups_full`: There are already 10,000 groups. Delete one first.
 - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
-- `group_size`: A group must have 1 to 10,000 stores, or to 1,000 below model version 8.
+- `group_size`: A group must have 1 to 10,000 stores.
 - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number.
 - `no_archive_loss`: The node knows of no archived records that every member has lost.
 - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked.
@@ -463,7 +463,7 @@ class Movement(TypedDict):
     corrects: NotRequired[int | None]
     """The sequence number of the movement that this one reverses or cancels."""
     counted: NotRequired[int | None]
-    """For a count: the units that were counted. Absent before model version 8."""
+    """For a count: the units that were counted. Absent on records from before release 0.4."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
     firstSeq: NotRequired[int | None]
@@ -509,11 +509,11 @@ class Movement(TypedDict):
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
-    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
     reference: NotRequired[str | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[str | None]
-    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10."""
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
     reserved: int
     """The row's reserved quantity after the movement."""
     reversedKind: NotRequired[str | None]
@@ -525,7 +525,7 @@ class Movement(TypedDict):
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     sellable: NotRequired[int | None]
-    """The row's sellable quantity after the movement. Absent on movements booked before model version 10."""
+    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
     seq: int
     """The record's sequence number in the ledger."""
     signalBasis: NotRequired[str | None]
@@ -659,7 +659,7 @@ class RowBody(TypedDict):
     committed: int
     """The part of `reserved` that paid orders have yet to fulfil."""
     incoming: int
-    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
+    """Units in transit to the row, from other stores and from suppliers."""
     itemId: str
     """The ID of the item whose stock this row tracks."""
     lastSeq: int
@@ -1036,7 +1036,7 @@ class NewSubscription(TypedDict):
     description: NotRequired[Description | None]
     """A human-readable description."""
     orderEvents: NotRequired[bool]
-    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    """Whether order events are sent instead of movements. It excludes `signals`."""
     secret: Secret
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
@@ -1096,7 +1096,7 @@ class OrderEvent(TypedDict):
     status: str
     """The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
     storeIds: NotRequired[list[str]]
-    """The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7."""
+    """The stores in which the order has a line, or had one before this event replaced its lines. Absent on records from before release 0.3."""
 
 
 @final
@@ -1295,7 +1295,7 @@ class StateBody(TypedDict):
     cursor: str
     """The feed cursor for `seq`, which includes the epoch."""
     incoming: int
-    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
+    """Units in transit to the row, from other stores and from suppliers."""
     itemId: str
     """The ID of the item whose stock this row tracks."""
     lagMs: int
@@ -1383,7 +1383,7 @@ class StoreEvent(TypedDict):
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
     delta: NotRequired[int | None]
-    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
+    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: EventId
     itemId: NotRequired[ItemId | None]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
@@ -1399,12 +1399,12 @@ class StoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: NotRequired[Reference | None]
     """
-    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    The reference or id of the order whose goods a `SALE` rings up. For a `RETURN` that staff have
     taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: NotRequired[Quantity | None]
     qtyCounts: NotRequired[QtyCounts | None]
-    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams."""
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
     replacesItemId: NotRequired[ItemId | None]
@@ -1412,7 +1412,7 @@ class StoreEvent(TypedDict):
     replacesQty: NotRequired[Quantity | None]
     """The open units that a `SUBSTITUTION` replaces."""
     reporter: NotRequired[Reporter | None]
-    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """Who reports the event. Goods that several reporters tell of are booked once."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     toSupplier: NotRequired[bool | None]
@@ -1447,10 +1447,7 @@ class Wanted(TypedDict):
     description: NotRequired[Description | None]
     """An optional free-text note, returned when subscriptions are listed."""
     orderEvents: NotRequired[bool]
-    """
-    Whether order events are delivered instead of movements. The store `*` then means all stores. It needs model version 10, and
-    excludes `signals`. Defaults to `false`.
-    """
+    """Whether order events are delivered instead of movements. The store `*` then means all stores. It excludes `signals`. Defaults to `false`."""
     secret: NotRequired[Secret | None]
     """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
@@ -1533,12 +1530,10 @@ class CatalogPage(TypedDict):
     """If an item was found by `code`, the number of its units that one scan of that code stands for."""
     items: list[CatalogItem]
     """The entries, in the order in which they were first put."""
-    kitsDigest: NotRequired[str | None]
-    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
     rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries."""
+    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
     weightRequired: NotRequired[bool]
     """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
@@ -1588,7 +1583,7 @@ class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
     agent: NotRequired[AgentReport | None]
-    """What the agent reports about itself and its till. Needs model version 9."""
+    """What the agent reports about itself and its till."""
     agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
@@ -1596,16 +1591,16 @@ class Heartbeat(TypedDict):
     checkpoint: NotRequired[Reference | None]
     """
     How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
+    history, so only later events need to be sent again.
     """
     closedNotices: NotRequired[list[DeadLetterId]]
-    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over."""
     completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     warning: NotRequired[Reference | None]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+    """What needs an operator in the store, such as an export that has stopped."""
 
 
 @final

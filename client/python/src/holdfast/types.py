@@ -451,7 +451,7 @@ request may have taken effect.
 - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
 - `groups_full`: There are already 10,000 groups. Delete one first.
 - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
-- `group_size`: A group must have 1 to 10,000 stores, or to 1,000 below model version 8.
+- `group_size`: A group must have 1 to 10,000 stores.
 - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number.
 - `no_archive_loss`: The node knows of no archived records that every member has lost.
 - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked.
@@ -661,7 +661,7 @@ class ItemTotal(TypedDict):
 
 @final
 class KeyRotation(TypedDict):
-    """Gives an API key a new secret. It needs model version 9."""
+    """Gives an API key a new secret."""
 
     overlapSeconds: NotRequired[int | None]
     """How long the old secrets stay valid, unless they expire sooner. Defaults to a day, and 0 ends them at once."""
@@ -677,7 +677,7 @@ class LatePosting(TypedDict):
     """Books the held items of a posted stocktake."""
 
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the stocktake's `version`."""
 
 
 @final
@@ -831,7 +831,7 @@ class Movement(TypedDict):
     corrects: NotRequired[int | None]
     """The sequence number of the movement that this one reverses or cancels."""
     counted: NotRequired[int | None]
-    """For a count: the units that were counted. Absent before model version 8."""
+    """For a count: the units that were counted. Absent on records from before release 0.4."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
     firstSeq: NotRequired[int | None]
@@ -877,11 +877,11 @@ class Movement(TypedDict):
     `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
-    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
     reference: NotRequired[str | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[str | None]
-    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent before model version 10."""
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
     reserved: int
     """The row's reserved quantity after the movement."""
     reversedKind: NotRequired[str | None]
@@ -893,7 +893,7 @@ class Movement(TypedDict):
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     sellable: NotRequired[int | None]
-    """The row's sellable quantity after the movement. Absent on movements booked before model version 10."""
+    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
     seq: int
     """The record's sequence number in the ledger."""
     signalBasis: NotRequired[str | None]
@@ -955,8 +955,12 @@ class Payment(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
-    cause: NotRequired[str]
-    """Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent before model version 10."""
+    cause: NotRequired[str | None]
+    """
+    Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`,
+    `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent on records
+    from before release 0.6.
+    """
     chargedBack: NotRequired[bool]
     """Whether the buyer's bank has taken it back. Absent if not."""
     currency: NotRequired[str | None]
@@ -1227,7 +1231,7 @@ A source of reports. Two reports of one reporter are always different goods.
 
 @final
 class RequestShipment(TypedDict):
-    """Ships the goods of a requested transfer. Needs model version 9."""
+    """Ships the goods of a requested transfer."""
 
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`."""
@@ -1358,17 +1362,17 @@ class Sale(TypedDict):
     occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     orderReference: NotRequired[Reference | None]
-    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
+    """The reference or id of the order whose goods were rung up. It need not exist yet."""
     qty: Quantity
     """The quantity sold."""
     qtyCounts: NotRequired[QtyCounts | None]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 Secret: TypeAlias = str
@@ -1377,7 +1381,7 @@ Secret: TypeAlias = str
 
 @final
 class SecretExpiry(TypedDict):
-    """Ends old secrets of an API key now. It needs model version 9."""
+    """Ends old secrets of an API key now."""
 
     number: NotRequired[int | None]
     """The number of the secret to end. Defaults to all but the newest."""
@@ -1823,7 +1827,7 @@ class Transfer(TypedDict):
     """The quantity received so far."""
     reference: NotRequired[str | None]
     """
-    The reference with which it was created. If that was before model version 8, it is present only in a list
+    The reference with which it was created. If that was before release 0.4, it is present only in a list
     with `withReference`, while the ledger has it.
     """
     reported: NotRequired[dict[str, int]]
@@ -1843,7 +1847,7 @@ class Transfer(TypedDict):
     transferId: str
     """The id that identifies this transfer when it is received, closed or cancelled."""
     version: NotRequired[int | None]
-    """A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent before model version 9."""
+    """A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5."""
 
 
 @final
@@ -1853,7 +1857,7 @@ class TransferChange(TypedDict):
     expectedAt: NotRequired[str | None]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     qty: NotRequired[Quantity | None]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
 
@@ -1947,8 +1951,6 @@ class VersionChange(TypedDict):
     """Its main changes."""
     version: int
     """The model version."""
-    warning: NotRequired[str | None]
-    """What to change in existing programs before the raise. Absent if there is nothing."""
 
 
 @final
@@ -2245,10 +2247,7 @@ class BatchCommandCount(TypedDict):
     counted: int
     """The quantity that was counted."""
     deficit: NotRequired[int]
-    """
-    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
-    and model version 9.
-    """
+    """How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
@@ -2282,17 +2281,17 @@ class BatchCommandSale(TypedDict):
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["sale"]
     orderReference: NotRequired[Reference | None]
-    """The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9."""
+    """The reference or id of the order whose goods were rung up. It need not exist yet."""
     qty: Quantity
     """The quantity sold."""
     qtyCounts: NotRequired[QtyCounts | None]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     storeId: StoreId
 
 
@@ -2312,13 +2311,13 @@ class BatchCommandReceive(TypedDict):
     qty: Quantity
     """The quantity received."""
     qtyCounts: NotRequired[QtyCounts | None]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
@@ -2342,7 +2341,7 @@ class BatchCommandPolicy(TypedDict):
     rankingBuffer: NotRequired[int | None]
     """
     The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-    sellable, and needs model version 8.
+    sellable.
     """
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
@@ -2393,7 +2392,7 @@ class BatchCommandSetGroup(TypedDict):
     strategy: NotRequired[Strategy | None]
     """
     How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
-    one keeps its strategy. It needs model version 8.
+    one keeps its strategy.
     """
 
 
@@ -2446,10 +2445,7 @@ class BatchCommandCommitOrder(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """
-    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-    Needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["commitOrder"]
@@ -2483,7 +2479,7 @@ class BatchCommandRequestRefund(TypedDict):
     op: Literal["requestRefund"]
     orderId: OrderId
     paid: NotRequired[bool]
-    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
+    """Whether the payment provider has paid the refund already. It is then never due."""
     paymentId: NotRequired[PaymentId | None]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: NotRequired[Reason | None]
@@ -2580,10 +2576,7 @@ class BatchCommandTransfer(TypedDict):
     reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
     requested: NotRequired[bool]
-    """
-    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-    model version 9.
-    """
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
     supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
     toStoreId: StoreId
@@ -2594,7 +2587,7 @@ class BatchCommandTransfer(TypedDict):
 
 @final
 class BatchCommandShipTransfer(TypedDict):
-    """Ships the goods of a requested transfer. Needs model version 9."""
+    """Ships the goods of a requested transfer."""
 
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
@@ -2620,14 +2613,14 @@ class BatchCommandReceiveTransfer(TypedDict):
     this reporter has yet to report.
     """
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339."""
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     transferId: TransferId
 
 
@@ -2639,7 +2632,7 @@ class BatchCommandChangeTransfer(TypedDict):
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     op: Literal["changeTransfer"]
     qty: NotRequired[Quantity | None]
     """The new total of a supplier's delivery, which includes the units that have arrived."""
@@ -2654,9 +2647,9 @@ class BatchCommandCloseTransfer(TypedDict):
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
-    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
+    """When the units were found to be missing, in RFC 3339. It dates the loss."""
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
@@ -2669,7 +2662,7 @@ class BatchCommandCancelTransfer(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     op: Literal["cancelTransfer"]
@@ -2700,7 +2693,7 @@ class BatchCommandSubscribe(TypedDict):
     idempotencyKey: NotRequired[str | None]
     op: Literal["subscribe"]
     orderEvents: NotRequired[bool]
-    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    """Whether order events are sent instead of movements. It excludes `signals`."""
     secret: Secret
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
@@ -2786,7 +2779,7 @@ class BatchCommandNotice(TypedDict):
 
     cause: NotRequired[str | None]
     """
-    The cause by which the notice is grouped and translated, such as `over_receipt`. Needs model version 9. Without it, the
+    The cause by which the notice is grouped and translated, such as `over_receipt`. Without it, the
     cause is the code in `reason`.
     """
     details: NotRequired[NoticeDetails]
@@ -2817,7 +2810,7 @@ class Cancel(TypedDict):
     """Cancels a transfer."""
 
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     reason: NotRequired[Reason | None]
@@ -2905,9 +2898,9 @@ class Close(TypedDict):
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
-    """When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before."""
+    """When the units were found to be missing, in RFC 3339. It dates the loss."""
     reason: Reason
     """The reason for the shortfall."""
 
@@ -2933,10 +2926,7 @@ class CommitOrder(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """
-    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-    Needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
 
@@ -2960,10 +2950,7 @@ class Confirm(TypedDict):
     holdId: HoldId
     """The hold to confirm."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
@@ -2986,10 +2973,7 @@ class Count(TypedDict):
     counted: int
     """The quantity that was counted."""
     deficit: NotRequired[int]
-    """
-    How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0, no `eventId`
-    and model version 9.
-    """
+    """How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     lastSeenSeq: NotRequired[int | None]
@@ -3043,7 +3027,7 @@ class Counter(TypedDict):
 
 @final
 class CounterReport(TypedDict):
-    """Says how far a device or a person is with counting. Needs model version 8."""
+    """Says how far a device or a person is with counting."""
 
     counterId: CounterId
     """The caller's id. A known id replaces that counter's report."""
@@ -3071,7 +3055,7 @@ class DeadLetter(TypedDict):
     bodyBase64: str
     """The message as base64."""
     cause: NotRequired[str | None]
-    """A code such as `unknown_item`. Nodes of release 0.4 and earlier report neither it nor `kind`."""
+    """A code such as `unknown_item`."""
     code: NotRequired[Code | None]
     """The barcode that it is about."""
     deadLetterId: str
@@ -3099,7 +3083,7 @@ class DeadLetterPage(TypedDict):
     deadLetters: list[DeadLetter]
     """The dead letters, in creation order."""
     next: int | None
-    """The `after` value for the next page, or null on the last page."""
+    """The value of `after` for the next page, or null on the last page."""
 
 
 @final
@@ -3216,7 +3200,7 @@ class GroupStores(TypedDict):
     strategy: NotRequired[Strategy | None]
     """
     How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
-    one keeps its strategy. It needs model version 8.
+    one keeps its strategy.
     """
 
 
@@ -3562,12 +3546,12 @@ class NewFulfillment(TypedDict):
     occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 @final
 class NewLaunch(TypedDict):
-    """Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10."""
+    """Begins an item's launch, or replaces both of its terms and keeps its counters."""
 
     limitPerOwner: NotRequired[Quantity | None]
     """The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit."""
@@ -3586,7 +3570,7 @@ class NewRefund(TypedDict):
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     paid: NotRequired[bool]
-    """Whether the payment provider has paid the refund already. It is then never due. Needs model version 10."""
+    """Whether the payment provider has paid the refund already. It is then never due."""
     paymentId: NotRequired[PaymentId | None]
     """The payment to refund. Without it, the order's payments share the amount."""
     reason: NotRequired[Reason | None]
@@ -3610,7 +3594,7 @@ class NewReturn(TypedDict):
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
@@ -3646,9 +3630,9 @@ class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds`, `prefix` or `category` it covers the whole store."""
 
     blind: NotRequired[bool]
-    """Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10."""
+    """Whether pages hide the book figures from those who count. The API still returns them."""
     category: NotRequired[Reference | None]
-    """Covers only the items of this category, up to 10,000. Needs model version 9."""
+    """Covers only the items of this category, up to 10,000."""
     itemIds: NotRequired[list[ItemId] | None]
     """Covers only these items."""
     prefix: NotRequired[str | None]
@@ -3663,7 +3647,7 @@ class NewStocktake(TypedDict):
 
 @final
 class NewStopSale(TypedDict):
-    """Stops the sale of an item and its kits in every store. Needs model version 9."""
+    """Stops the sale of an item and its kits in every store."""
 
     reason: Reason
     """What staff are told, such as the number of a recall."""
@@ -3678,7 +3662,7 @@ class NewSubscription(TypedDict):
     description: NotRequired[Description | None]
     """A human-readable description."""
     orderEvents: NotRequired[bool]
-    """Whether order events are sent instead of movements. It needs model version 10, and excludes `signals`."""
+    """Whether order events are sent instead of movements. It excludes `signals`."""
     secret: Secret
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
@@ -3696,7 +3680,7 @@ class NewTally(TypedDict):
     """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
 
     acceptLate: NotRequired[bool]
-    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8."""
+    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it."""
     code: NotRequired[Code | None]
     """A barcode of the item."""
     itemId: NotRequired[ItemId | None]
@@ -3741,10 +3725,7 @@ class NewTransfer(TypedDict):
     reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
     requested: NotRequired[bool]
-    """
-    Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-    model version 9.
-    """
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
     supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
     toStoreId: StoreId
@@ -3804,7 +3785,7 @@ class OrderEdit(TypedDict):
     seq: int
     """The sequence number of the order event that recorded it."""
     weighed: NotRequired[list[OrderUnits]]
-    """The lines whose real weight the edit has stated, each with that weight. Empty if there are none, and before model version 10."""
+    """The lines whose real weight the edit has stated, each with that weight. Empty if there are none, and on records from before release 0.6."""
 
 
 @final
@@ -3854,7 +3835,7 @@ class OrderEvent(TypedDict):
     status: str
     """The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
     storeIds: NotRequired[list[str]]
-    """The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7."""
+    """The stores in which the order has a line, or had one before this event replaced its lines. Absent on records from before release 0.3."""
 
 
 @final
@@ -3866,23 +3847,20 @@ class PayOrder(TypedDict):
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
-    """
-    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-    Needs model version 10.
-    """
+    """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
-    `ACCEPT` it buys the order. Needs model version 10.
+    `ACCEPT` it buys the order.
     """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: NotRequired[bool]
     """
     Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount. Needs model version 10.
+    amount.
     """
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
@@ -3939,7 +3917,7 @@ class Policy(TypedDict):
     rankingBuffer: NotRequired[int | None]
     """
     The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-    sellable, and needs model version 8.
+    sellable.
     """
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
@@ -4098,13 +4076,13 @@ class Receive(TypedDict):
     qty: Quantity
     """The quantity received."""
     qtyCounts: NotRequired[QtyCounts | None]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams. Needs model version 9."""
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. A retry may name another."""
 
@@ -4121,13 +4099,13 @@ class ReceiveTransfer(TypedDict):
     this reporter has yet to report.
     """
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the transfer's `version`."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339."""
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 Record: TypeAlias = Movement | OrderEvent
@@ -4265,7 +4243,7 @@ class Row(TypedDict):
     incoming: int
     """The quantity in transit to the row, from other stores and from suppliers."""
     incomingTransfers: NotRequired[list[IncomingTransfer]]
-    """In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`."""
+    """In `GET /snapshot` only: the transfers that make up `incoming`."""
     itemId: str
     """The item that this row counts."""
     lastSeq: int
@@ -4514,7 +4492,7 @@ class Stocktake(TypedDict):
     reference: NotRequired[Reference | None]
     """Its label."""
     runId: NotRequired[RunId | None]
-    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8."""
+    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4."""
     scopeItems: NotRequired[int | None]
     """The number of items that it covers, if it lists them."""
     status: StocktakeStatus
@@ -4530,7 +4508,7 @@ class Stocktake(TypedDict):
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
     version: NotRequired[int | None]
-    """A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9."""
+    """A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5."""
 
 
 @final
@@ -4548,7 +4526,7 @@ class StocktakePosting(TypedDict):
     """Posts a stocktake, optionally only as it was reviewed."""
 
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the stocktake's `version`. Needs model version 9."""
+    """If given, the request is refused unless this is still the stocktake's `version`."""
     uncounted: Uncounted
     """What happens to the rows that nobody has tallied."""
 
@@ -4573,7 +4551,7 @@ class StoreAvailability(TypedDict):
 
 @final
 class StoreChange(TypedDict):
-    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9."""
+    """Creates or changes a store's record. A member that is absent stays as it is, and null removes it."""
 
     name: NotRequired[ItemName | None]
     """The name that people know the store by."""
@@ -4735,10 +4713,7 @@ class BatchCommandConfirm(TypedDict):
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -4834,7 +4809,7 @@ class BatchCommandPlaceOrder(TypedDict):
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
-    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
+    """The basket that was priced, whatever its stores. Another basket is refused with 409."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
@@ -4845,7 +4820,7 @@ class BatchCommandPlaceOrder(TypedDict):
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
     What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
-    `ACCEPT` places it. Needs model version 10.
+    `ACCEPT` places it.
     """
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
@@ -4918,24 +4893,21 @@ class BatchCommandPayOrder(TypedDict):
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
-    """
-    The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-    Needs model version 10.
-    """
+    """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: NotRequired[str | None]
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
-    `ACCEPT` it buys the order. Needs model version 10.
+    `ACCEPT` it buys the order.
     """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: NotRequired[bool]
     """
     Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount. Needs model version 10.
+    amount.
     """
     op: Literal["payOrder"]
     orderId: OrderId
@@ -4968,7 +4940,7 @@ class BatchCommandCancelOrder(TypedDict):
     holdRefund: NotRequired[bool | None]
     """
     With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
-    `amountMinor` and `refund: false`, and needs model version 9.
+    `amountMinor` and `refund: false`.
     """
     idempotencyKey: NotRequired[str | None]
     ifHoldId: NotRequired[HoldId | None]
@@ -5014,7 +4986,7 @@ class BatchCommandFulfilOrder(TypedDict):
     op: Literal["fulfilOrder"]
     orderId: OrderId
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
 
 
 @final
@@ -5035,7 +5007,7 @@ class BatchCommandReturnOrder(TypedDict):
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
     reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once. Needs model version 9."""
+    """The reporting system. Goods that several of them report count once."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
@@ -5062,9 +5034,9 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are."""
     category: NotRequired[Reference | None]
-    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it."""
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
@@ -5072,11 +5044,11 @@ class BatchCommandPutCatalogItem(TypedDict):
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: NotRequired[ItemCost | None]
-    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: NotRequired[str | None]
     """
     The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now. Needs model version 10.
+    cost applies from now.
     """
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
@@ -5088,7 +5060,7 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
     supplier: NotRequired[Reference | None]
-    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: NotRequired[bool | None]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
@@ -5100,7 +5072,7 @@ class BatchCommandHeartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
     agent: NotRequired[AgentReport | None]
-    """What the agent reports about itself and its till. Needs model version 9."""
+    """What the agent reports about itself and its till."""
     agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
@@ -5108,10 +5080,10 @@ class BatchCommandHeartbeat(TypedDict):
     checkpoint: NotRequired[Reference | None]
     """
     How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
+    history, so only later events need to be sent again.
     """
     closedNotices: NotRequired[list[DeadLetterId]]
-    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over."""
     completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     idempotencyKey: NotRequired[str | None]
@@ -5120,7 +5092,7 @@ class BatchCommandHeartbeat(TypedDict):
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     storeId: StoreId
     warning: NotRequired[Reference | None]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+    """What needs an operator in the store, such as an export that has stopped."""
 
 
 @final
@@ -5136,7 +5108,7 @@ class BatchCommandStoreEvent(TypedDict):
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
     delta: NotRequired[int | None]
-    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. Needs model version 9."""
+    """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: EventId
     idempotencyKey: NotRequired[str | None]
     itemId: NotRequired[ItemId | None]
@@ -5154,12 +5126,12 @@ class BatchCommandStoreEvent(TypedDict):
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
     orderReference: NotRequired[Reference | None]
     """
-    The reference or id of the order whose goods a `SALE` rings up, which needs model version 9. For a `RETURN` that staff have
+    The reference or id of the order whose goods a `SALE` rings up. For a `RETURN` that staff have
     taken, it stands in place of `orderId`. The units are booked once, even if others report them too.
     """
     qty: NotRequired[Quantity | None]
     qtyCounts: NotRequired[QtyCounts | None]
-    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams. Needs model version 9."""
+    """Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams."""
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
     replacesItemId: NotRequired[ItemId | None]
@@ -5167,7 +5139,7 @@ class BatchCommandStoreEvent(TypedDict):
     replacesQty: NotRequired[Quantity | None]
     """The open units that a `SUBSTITUTION` replaces."""
     reporter: NotRequired[Reporter | None]
-    """Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9."""
+    """Who reports the event. Goods that several reporters tell of are booked once."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     storeId: StoreId
@@ -5267,7 +5239,7 @@ class CancelOrder(TypedDict):
     holdRefund: NotRequired[bool | None]
     """
     With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
-    `amountMinor` and `refund: false`, and needs model version 9.
+    `amountMinor` and `refund: false`.
     """
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
@@ -5290,9 +5262,9 @@ class CatalogEntry(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9."""
+    """Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are."""
     category: NotRequired[Reference | None]
-    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it."""
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
@@ -5300,11 +5272,11 @@ class CatalogEntry(TypedDict):
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     cost: NotRequired[ItemCost | None]
-    """The current cost. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: NotRequired[str | None]
     """
     The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now. Needs model version 10.
+    cost applies from now.
     """
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -5313,7 +5285,7 @@ class CatalogEntry(TypedDict):
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     supplier: NotRequired[Reference | None]
-    """Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9."""
+    """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: NotRequired[bool | None]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
@@ -5371,12 +5343,10 @@ class CatalogPage(TypedDict):
     """If an item was found by `code`, the number of its units that one scan of that code stands for."""
     items: list[CatalogItem]
     """The entries, in the order in which they were first put."""
-    kitsDigest: NotRequired[str | None]
-    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
     rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries."""
+    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
     weightRequired: NotRequired[bool]
     """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
@@ -5388,10 +5358,7 @@ class ConfirmHold(TypedDict):
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """
-    What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
-    `REFUSE` needs model version 10.
-    """
+    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -5486,7 +5453,7 @@ class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
     agent: NotRequired[AgentReport | None]
-    """What the agent reports about itself and its till. Needs model version 9."""
+    """What the agent reports about itself and its till."""
     agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
@@ -5494,16 +5461,16 @@ class Heartbeat(TypedDict):
     checkpoint: NotRequired[Reference | None]
     """
     How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-    history, so only later events need to be sent again. Needs model version 8.
+    history, so only later events need to be sent again.
     """
     closedNotices: NotRequired[list[DeadLetterId]]
-    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over. Needs model version 9."""
+    """The store's `unexplained_stock` and `write_back_paused` notices whose cause is over."""
     completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     warning: NotRequired[Reference | None]
-    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+    """What needs an operator in the store, such as an export that has stopped."""
 
 
 @final
@@ -5613,7 +5580,7 @@ class Order(TypedDict):
     committedAt: NotRequired[str | None]
     """When the order was committed without a payment, in RFC 3339."""
     createdAt: NotRequired[str | None]
-    """When the order was placed, in RFC 3339. Absent on orders from before model version 7."""
+    """When the order was placed, in RFC 3339. Absent on orders from before release 0.3."""
     edits: NotRequired[list[OrderEdit]]
     """The edits, oldest first. Empty if there are none."""
     expiresAt: str | None
@@ -5665,7 +5632,7 @@ class Order(TypedDict):
     `COMMITTED` or `FULFILLED`.
     """
     version: NotRequired[int | None]
-    """A number that rises with every change of the order, for `ifVersion`. Absent before model version 8."""
+    """A number that rises with every change of the order, for `ifVersion`. Absent on records from before release 0.4."""
     withdrawnPayments: NotRequired[list[str]]
     """The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Empty if there are none."""
     withdrawnRefunds: NotRequired[list[Refund]]
@@ -5677,7 +5644,7 @@ class OrderPage(TypedDict):
     """A page of orders."""
 
     next: int | None
-    """The `after` value for the next page, or null on the last page."""
+    """The value of `after` for the next page, or null on the last page."""
     orders: list[Order]
     """The orders, in creation order."""
 
@@ -5715,7 +5682,7 @@ class PlaceOrder(TypedDict):
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
-    """The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10."""
+    """The basket that was priced, whatever its stores. Another basket is refused with 409."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
@@ -5725,7 +5692,7 @@ class PlaceOrder(TypedDict):
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
     What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
-    `ACCEPT` places it. Needs model version 10.
+    `ACCEPT` places it.
     """
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
@@ -5931,7 +5898,7 @@ class StocktakeReport(TypedDict):
     reference: NotRequired[Reference | None]
     """Its label."""
     runId: NotRequired[RunId | None]
-    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8."""
+    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4."""
     scopeItems: NotRequired[int | None]
     """The number of items that it covers, if it lists them."""
     status: StocktakeStatus
@@ -5947,7 +5914,7 @@ class StocktakeReport(TypedDict):
     uncounted: NotRequired[Uncounted | None]
     """What posting does with uncounted rows. Absent before it is posted."""
     version: NotRequired[int | None]
-    """A number that changes with its tallies and status, for `ifVersion`. Absent before model version 9."""
+    """A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5."""
 
 
 @final

@@ -1,5 +1,7 @@
 //! Follows docs/guides/connect-a-till.md, with its settings, commands and output.
 
+use std::sync::LazyLock;
+
 use holdfast_kit::scenario::store::{Store, until};
 use holdfast_kit::{Cli, binary, eventually};
 use tokio::process::Command;
@@ -7,7 +9,7 @@ use tokio::process::Command;
 use super::folders::Sources;
 use super::write_back::{collect, paid_order};
 
-const GUIDE: &str = include_str!("../../../../../docs/guides/connect-a-till.md");
+static GUIDE: LazyLock<String> = LazyLock::new(|| crate::docs::read("guides/connect-a-till.md"));
 const NO_DIFFERENCES: &str = "itemId,till,holdfast,skipped\n";
 
 fn blocks(language: &str) -> Vec<&'static str> {

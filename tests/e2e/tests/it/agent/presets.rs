@@ -137,7 +137,7 @@ async fn the_recipe_for_reversing_rows_reopens_a_paid_order() {
         till.execute(&format!("INSERT INTO stock_transaction_history (date, type, object_id, quantity) VALUES ({date}, '{kind}', {line}, {qty})"))
             .await;
     };
-    let guide = include_str!("../../../../../docs/reference/store-agent.md");
+    let guide = crate::docs::read("reference/store-agent.md");
     let recipe = guide
         .split_once("### Reversing rows")
         .unwrap()

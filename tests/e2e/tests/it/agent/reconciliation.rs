@@ -243,7 +243,7 @@ async fn without_its_record_an_agent_books_only_the_rows_that_it_can_prove_were_
 
 #[tokio::test]
 async fn the_guides_queries_book_the_layouts_of_common_tills() {
-    let guide = include_str!("../../../../../docs/reference/store-agent.md");
+    let guide = crate::docs::read("reference/store-agent.md");
     let unicenta = "
         CREATE TABLE products (id varchar(255) PRIMARY KEY, reference varchar(255));
         CREATE TABLE stockdiary (

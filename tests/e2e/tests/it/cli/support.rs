@@ -1,7 +1,5 @@
 //! A one-node cluster with authentication, and helpers with which the CLI tests run command lines against it.
 
-use std::path::Path;
-
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
 use serde_json::Value;
@@ -64,8 +62,7 @@ impl Shell {
 
 /// Runs the `sh` blocks of a guide unchanged, in one shell. Returns their output like [`output`].
 pub async fn run_guide(shell: &Shell, name: &str) -> String {
-    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(name);
-    let guide = std::fs::read_to_string(guide).unwrap();
+    let guide = crate::docs::read(&format!("guides/{name}"));
     let script: String =
         guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
     let path = format!("{}:{}", current_bin().display(), std::env::var("PATH").unwrap());

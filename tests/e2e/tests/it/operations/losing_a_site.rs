@@ -1,6 +1,7 @@
 //! Runs the commands of docs/operating/losing-a-site.md, with an agent and a sync service that know both sites.
 
 use std::collections::VecDeque;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use holdfast_kit::scenario::store::{FAST, OPENING, delivered, sale, sales, stock, until};
@@ -10,7 +11,7 @@ use tempfile::TempDir;
 use tokio::process::Command;
 use tokio::time::sleep;
 
-const PAGE: &str = include_str!("../../../../../docs/operating/losing-a-site.md");
+static PAGE: LazyLock<String> = LazyLock::new(|| crate::docs::read("operating/losing-a-site.md"));
 const ROW: &str = "/inventory/S1/items/A";
 /// Longer than a client takes to probe or retry a node that was down.
 const RETRY_PERIOD: Duration = Duration::from_secs(3);
@@ -23,7 +24,7 @@ struct Runbook {
 
 impl Runbook {
     fn new(hosts: &[String]) -> Self {
-        let mut page = PAGE.to_owned();
+        let mut page = PAGE.clone();
         for (name, host) in ["a1", "a2", "a3", "b1"].iter().zip(hosts) {
             page = page.replace(&format!("{name}:"), &format!("{host}:"));
         }

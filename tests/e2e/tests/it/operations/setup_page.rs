@@ -7,6 +7,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
+use std::sync::LazyLock;
 
 use holdfast_kit::{Http, Process, Signal, binary, eventually, own_address, stdout_of};
 use serde_json::Value;
@@ -14,8 +15,8 @@ use tempfile::TempDir;
 
 use super::packaging::{launchers, package};
 
-const PAGE: &str = include_str!("../../../../../docs/operating/setup.md");
-const CERTIFICATES: &str = include_str!("../../../../../docs/operating/certificates.md");
+static PAGE: LazyLock<String> = LazyLock::new(|| crate::docs::read("operating/setup.md"));
+static CERTIFICATES: LazyLock<String> = LazyLock::new(|| crate::docs::read("operating/certificates.md"));
 const TRIAL_HEADING: &str = "## Try it on one machine";
 
 /// Stand-ins for the programs that need root or another machine.
@@ -192,7 +193,7 @@ async fn the_page_leads_from_the_tarball_to_a_healthy_cluster_that_grows_and_ren
     site.run("holdfast setup register-keys");
 
     site.run("cp holdfast-cluster/ca/server/ca.crt old-ca.crt");
-    for (times, step) in (2..).zip(commands(CERTIFICATES)) {
+    for (times, step) in (2..).zip(commands(&CERTIFICATES)) {
         site.run(&step);
         site.until_certificates_are_loaded(times).await;
         site.run(&format!("holdfast sku create S1/CUP{times} 1"));

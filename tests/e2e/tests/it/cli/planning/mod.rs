@@ -4,8 +4,6 @@ mod past_stock;
 mod plans;
 mod report;
 
-use std::path::Path;
-
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::{Cluster, OrderService};
 use tempfile::TempDir;
@@ -21,8 +19,7 @@ async fn run_all(shell: &Shell, lines: &[&str]) {
 
 /// Runs the commands of a guide on an empty cluster, and returns their output.
 async fn follow(guide: &str) -> (Cluster, TempDir, String) {
-    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(guide);
-    let guide = std::fs::read_to_string(guide).unwrap();
+    let guide = crate::docs::read(&format!("guides/{guide}"));
     let script: String =
         guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
     let (cluster, dir) = (Cluster::start(1).await, tempfile::tempdir().unwrap());

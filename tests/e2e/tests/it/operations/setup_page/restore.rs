@@ -1,10 +1,12 @@
 //! Runs the restore and the rehearsal of docs/operating/backup.md on the cluster that the setup page has built.
 
+use std::sync::LazyLock;
+
 use holdfast_kit::{eventually, own_address};
 
 use super::{Site, commands};
 
-const PAGE: &str = include_str!("../../../../../../docs/operating/backup.md");
+static PAGE: LazyLock<String> = LazyLock::new(|| crate::docs::read("operating/backup.md"));
 
 /// Leaves a restored cluster of the first three hosts running.
 pub async fn follow_the_backup_page(site: &mut Site) {

@@ -16,8 +16,7 @@ public final class Cancel extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static Cancel fromPlain(Map<String, Object> fields) { return new Cancel(Json.tree(fields)); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** When the goods were back in the source store, in RFC 3339. May be null. */
@@ -31,10 +30,10 @@ public final class Cancel extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** When the goods were back in the source store, in RFC 3339. */

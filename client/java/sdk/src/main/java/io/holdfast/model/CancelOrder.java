@@ -29,7 +29,7 @@ public final class CancelOrder extends JsonModel {
   public String currency() { return read("currency", JsonNode::asText); }
 
   /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-   * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. May be null. */
+   * It excludes <code>amountMinor</code> and <code>refund: false</code>. May be null. */
   public Boolean holdRefund() { return read("holdRefund", JsonNode::asBoolean); }
 
   /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
@@ -81,11 +81,11 @@ public final class CancelOrder extends JsonModel {
     public Builder currency(String value) { set("currency", value, true); return this; }
 
     /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-     * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. */
+     * It excludes <code>amountMinor</code> and <code>refund: false</code>. */
     public Builder holdRefund(boolean value) { set("holdRefund", value, true); return this; }
 
     /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-     * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. */
+     * It excludes <code>amountMinor</code> and <code>refund: false</code>. */
     public Builder holdRefund(Boolean value) { set("holdRefund", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */

@@ -29,7 +29,7 @@ public final class CancelOrderCommand extends JsonModel implements BatchCommand 
   public String currency() { return read("currency", JsonNode::asText); }
 
   /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-   * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. May be null. */
+   * It excludes <code>amountMinor</code> and <code>refund: false</code>. May be null. */
   public Boolean holdRefund() { return read("holdRefund", JsonNode::asBoolean); }
 
   /** May be null. */
@@ -88,11 +88,11 @@ public final class CancelOrderCommand extends JsonModel implements BatchCommand 
     public Builder currency(String value) { set("currency", value, true); return this; }
 
     /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-     * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. */
+     * It excludes <code>amountMinor</code> and <code>refund: false</code>. */
     public Builder holdRefund(boolean value) { set("holdRefund", value, true); return this; }
 
     /** With <code>true</code>, a refund whose lines would have to be priced is held until a person releases it with an amount.
-     * It excludes <code>amountMinor</code> and <code>refund: false</code>, and needs model version 9. */
+     * It excludes <code>amountMinor</code> and <code>refund: false</code>. */
     public Builder holdRefund(Boolean value) { set("holdRefund", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }

@@ -19,8 +19,7 @@ public final class CancelTransferCommand extends JsonModel implements BatchComma
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** When the goods were back in the source store, in RFC 3339. May be null. */
@@ -40,10 +39,10 @@ public final class CancelTransferCommand extends JsonModel implements BatchComma
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** When the goods were back in the source store, in RFC 3339. */

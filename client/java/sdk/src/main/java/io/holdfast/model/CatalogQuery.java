@@ -54,7 +54,7 @@ public final class CatalogQuery extends JsonModel {
   /** Whether items that have rows in the caller's stores but no entry are listed too. */
   public boolean uncataloged() { return at("uncataloged").asBoolean(false); }
 
-  /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
+  /** Only the entries that decide how availability is derived: kits, aliases and untracked items. */
   public boolean rowless() { return at("rowless").asBoolean(false); }
 
   /** The <code>next</code> value of the previous page. May be null. */
@@ -111,7 +111,7 @@ public final class CatalogQuery extends JsonModel {
     /** Whether items that have rows in the caller's stores but no entry are listed too. */
     public Builder uncataloged(boolean value) { set("uncataloged", value, false); return this; }
 
-    /** Only the entries that decide how availability is derived: kits, aliases and, from model version 9, untracked items. */
+    /** Only the entries that decide how availability is derived: kits, aliases and untracked items. */
     public Builder rowless(boolean value) { set("rowless", value, false); return this; }
 
     /** The <code>next</code> value of the previous page. */

@@ -22,8 +22,7 @@ public final class ChangeTransferCommand extends JsonModel implements BatchComma
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
@@ -43,10 +42,10 @@ public final class ChangeTransferCommand extends JsonModel implements BatchComma
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The new total of a supplier's delivery, which includes the units that have arrived. */

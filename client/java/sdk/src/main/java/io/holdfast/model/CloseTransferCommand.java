@@ -22,12 +22,10 @@ public final class CloseTransferCommand extends JsonModel implements BatchComman
   /** If given, the request is refused unless this many units are in transit. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
-  /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before.
-   * May be null. */
+  /** When the units were found to be missing, in RFC 3339. It dates the loss. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
@@ -50,13 +48,13 @@ public final class CloseTransferCommand extends JsonModel implements BatchComman
     /** If given, the request is refused unless this many units are in transit. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
-    /** When the units were found to be missing, in RFC 3339. It dates the loss from model version 10 on, and is ignored before. */
+    /** When the units were found to be missing, in RFC 3339. It dates the loss. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
     /** The reason for the shortfall. */

@@ -23,7 +23,7 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
-   * commits. Needs model version 10. May be null. */
+   * commits. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
@@ -46,7 +46,7 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
 
     /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
-     * commits. Needs model version 10. */
+     * commits. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */

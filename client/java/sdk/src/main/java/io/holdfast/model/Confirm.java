@@ -23,7 +23,7 @@ public final class Confirm extends JsonModel {
   public String holdId() { return read("holdId", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-   * refuses with 409. <code>REFUSE</code> needs model version 10. May be null. */
+   * refuses with 409. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. May be
@@ -50,7 +50,7 @@ public final class Confirm extends JsonModel {
     public Builder holdId(String value) { set("holdId", value, false); return this; }
 
     /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-     * refuses with 409. <code>REFUSE</code> needs model version 10. */
+     * refuses with 409. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */

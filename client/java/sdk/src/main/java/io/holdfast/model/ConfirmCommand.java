@@ -27,7 +27,7 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-   * refuses with 409. <code>REFUSE</code> needs model version 10. May be null. */
+   * refuses with 409. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The lines to confirm. If absent, everything still reserved is confirmed. */
@@ -57,7 +57,7 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-     * refuses with 409. <code>REFUSE</code> needs model version 10. */
+     * refuses with 409. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The lines to confirm. If absent, everything still reserved is confirmed. */

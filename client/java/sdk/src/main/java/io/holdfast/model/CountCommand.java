@@ -27,7 +27,7 @@ public final class CountCommand extends JsonModel implements BatchCommand {
   public long counted() { return at("counted").asLong(); }
 
   /** How far the books are below 0, so that 40 states an on hand of -40. It needs <code>bookEntry</code>, a
-   * <code>counted</code> of 0, no <code>eventId</code> and model version 9. May be null. */
+   * <code>counted</code> of 0 and no <code>eventId</code>. May be null. */
   public Long deficit() { return read("deficit", JsonNode::asLong); }
 
   /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires
@@ -80,7 +80,7 @@ public final class CountCommand extends JsonModel implements BatchCommand {
     public Builder counted(long value) { set("counted", value, false); return this; }
 
     /** How far the books are below 0, so that 40 states an on hand of -40. It needs <code>bookEntry</code>, a
-     * <code>counted</code> of 0, no <code>eventId</code> and model version 9. */
+     * <code>counted</code> of 0 and no <code>eventId</code>. */
     public Builder deficit(long value) { set("deficit", value, false); return this; }
 
     /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Says how far a device or a person is with counting. Needs model version 8. */
+/** Says how far a device or a person is with counting. */
 public final class CounterReport extends JsonModel {
   public CounterReport(JsonNode json) { super(json); }
 

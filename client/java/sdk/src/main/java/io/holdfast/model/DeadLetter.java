@@ -20,8 +20,7 @@ public final class DeadLetter extends JsonModel {
   /** The message as base64. */
   public String bodyBase64() { return read("bodyBase64", JsonNode::asText); }
 
-  /** A code such as <code>unknown_item</code>. Nodes of release 0.4 and earlier report neither it nor <code>kind</code>. May
-   * be null. */
+  /** A code such as <code>unknown_item</code>. May be null. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** The barcode that it is about. May be null. */

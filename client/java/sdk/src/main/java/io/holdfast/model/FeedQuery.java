@@ -36,8 +36,8 @@ public final class FeedQuery extends JsonModel {
 
   /** Load these parts of one store's data and follow their changes, as NDJSON: <code>rows</code>, <code>items</code> or
    * <code>catalog</code>, <code>orders</code>, <code>transfers</code>, <code>blocks</code>, <code>stocktakes</code>, and
-   * <code>activity</code> or <code>movements</code>, separated by commas. It needs model version 8, and excludes the other
-   * filters and <code>ticket</code>. May be null. */
+   * <code>activity</code> or <code>movements</code>, separated by commas. It excludes the other filters and
+   * <code>ticket</code>. May be null. */
   public String copy() { return read("copy", JsonNode::asText); }
 
   /** With <code>copy</code>: the token of the last line that was applied. May be null. */
@@ -80,8 +80,8 @@ public final class FeedQuery extends JsonModel {
 
     /** Load these parts of one store's data and follow their changes, as NDJSON: <code>rows</code>, <code>items</code> or
      * <code>catalog</code>, <code>orders</code>, <code>transfers</code>, <code>blocks</code>, <code>stocktakes</code>, and
-     * <code>activity</code> or <code>movements</code>, separated by commas. It needs model version 8, and excludes the other
-     * filters and <code>ticket</code>. */
+     * <code>activity</code> or <code>movements</code>, separated by commas. It excludes the other filters and
+     * <code>ticket</code>. */
     public Builder copy(String value) { set("copy", value, false); return this; }
 
     /** With <code>copy</code>: the token of the last line that was applied. */

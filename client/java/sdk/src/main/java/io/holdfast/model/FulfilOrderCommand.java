@@ -48,7 +48,7 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
 
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public enum Reporter { TILL, STAFF, SYSTEM }
@@ -94,7 +94,7 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public FulfilOrderCommand build() { return new FulfilOrderCommand(finish("FulfilOrderCommand", "fulfillmentId", "op", "orderId")); }

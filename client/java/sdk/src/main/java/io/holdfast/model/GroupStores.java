@@ -21,7 +21,7 @@ public final class GroupStores extends JsonModel {
   public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
 
   /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
-   * and an existing one keeps its strategy. It needs model version 8. May be null. */
+   * and an existing one keeps its strategy. May be null. */
   public String strategy() { return read("strategy", JsonNode::asText); }
 
   public enum Strategy { ORDERED, DEEPEST }
@@ -38,7 +38,7 @@ public final class GroupStores extends JsonModel {
     public Builder storeIds(String... values) { return storeIds(Arrays.asList(values)); }
 
     /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
-     * and an existing one keeps its strategy. It needs model version 8. */
+     * and an existing one keeps its strategy. */
     public Builder strategy(Strategy value) { set("strategy", value, true); return this; }
 
     public GroupStores build() { return new GroupStores(finish("GroupStores", "storeIds")); }

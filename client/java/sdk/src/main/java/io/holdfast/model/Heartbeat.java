@@ -18,7 +18,7 @@ public final class Heartbeat extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static Heartbeat fromPlain(Map<String, Object> fields) { return new Heartbeat(Json.tree(fields)); }
 
-  /** What the agent reports about itself and its till. Needs model version 9. May be null. */
+  /** What the agent reports about itself and its till. May be null. */
   public AgentReport agent() { return read("agent", AgentReport::new); }
 
   /** An id of the sending process, by which the cluster notices two agents for one store. May be null. */
@@ -29,11 +29,10 @@ public final class Heartbeat extends JsonModel {
   public Long backlog() { return read("backlog", JsonNode::asLong); }
 
   /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-   * history, so only later events need to be sent again. Needs model version 8. May be null. */
+   * history, so only later events need to be sent again. May be null. */
   public String checkpoint() { return read("checkpoint", JsonNode::asText); }
 
-  /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
-   * version 9. */
+  /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. */
   public List<String> closedNotices() { return readList("closedNotices", JsonNode::asText); }
 
   /** That time, in RFC 3339. A time in the future counts as now. */
@@ -42,7 +41,7 @@ public final class Heartbeat extends JsonModel {
   /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. May be null. */
   public Long silentAfterSeconds() { return read("silentAfterSeconds", JsonNode::asLong); }
 
-  /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. May be null. */
+  /** What needs an operator in the store, such as an export that has stopped. May be null. */
   public String warning() { return read("warning", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
@@ -50,7 +49,7 @@ public final class Heartbeat extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** What the agent reports about itself and its till. Needs model version 9. */
+    /** What the agent reports about itself and its till. */
     public Builder agent(AgentReport value) { set("agent", value, true); return this; }
 
     /** An id of the sending process, by which the cluster notices two agents for one store. */
@@ -61,15 +60,13 @@ public final class Heartbeat extends JsonModel {
     public Builder backlog(long value) { set("backlog", value, false); return this; }
 
     /** How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
-     * history, so only later events need to be sent again. Needs model version 8. */
+     * history, so only later events need to be sent again. */
     public Builder checkpoint(String value) { set("checkpoint", value, true); return this; }
 
-    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
-     * version 9. */
+    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. */
     public Builder closedNotices(List<String> value) { set("closedNotices", value, false); return this; }
 
-    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. Needs model
-     * version 9. */
+    /** The store's <code>unexplained_stock</code> and <code>write_back_paused</code> notices whose cause is over. */
     public Builder closedNotices(String... values) { return closedNotices(Arrays.asList(values)); }
 
     /** That time, in RFC 3339. A time in the future counts as now. */
@@ -81,7 +78,7 @@ public final class Heartbeat extends JsonModel {
     /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. */
     public Builder silentAfterSeconds(Long value) { set("silentAfterSeconds", value, true); return this; }
 
-    /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. */
+    /** What needs an operator in the store, such as an export that has stopped. */
     public Builder warning(String value) { set("warning", value, true); return this; }
 
     public Heartbeat build() { return new Heartbeat(finish("Heartbeat", "completeThrough")); }

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Gives an API key a new secret. It needs model version 9. */
+/** Gives an API key a new secret. */
 public final class KeyRotation extends JsonModel {
   public KeyRotation(JsonNode json) { super(json); }
 

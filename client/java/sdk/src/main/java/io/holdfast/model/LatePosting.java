@@ -15,8 +15,7 @@ public final class LatePosting extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static LatePosting fromPlain(Map<String, Object> fields) { return new LatePosting(Json.tree(fields)); }
 
-  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. May
-   * be null. */
+  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
@@ -24,10 +23,10 @@ public final class LatePosting extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public LatePosting build() { return new LatePosting(finish("LatePosting")); }

@@ -42,7 +42,7 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The sequence number of the movement that this one reverses or cancels. May be null. */
   public Long corrects() { return read("corrects", JsonNode::asLong); }
 
-  /** For a count: the units that were counted. Absent before model version 8. May be null. */
+  /** For a count: the units that were counted. Absent on records from before release 0.4. May be null. */
   public Long counted() { return read("counted", JsonNode::asLong); }
 
   /** The id that the store assigned to the event that caused the movement. May be null. */
@@ -103,15 +103,15 @@ public final class Movement extends JsonModel implements LedgerRecord {
    * entry below 0, whose <code>counted</code> is 0. Later releases can add codes. May be null. */
   public String reasonCode() { return read("reasonCode", JsonNode::asText); }
 
-  /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version
-   * 3. May be null. */
+  /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before release 0.2.
+   * May be null. */
   public String receiptKind() { return read("receiptKind", JsonNode::asText); }
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** <code>TILL</code>, <code>STAFF</code> or <code>SYSTEM</code>, if the report of the goods named its reporter. Absent
-   * before model version 10. May be null. */
+  /** <code>TILL</code>, <code>STAFF</code> or <code>SYSTEM</code>, if the report of the goods named its reporter. Absent on
+   * records from before release 0.6. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   /** The row's reserved quantity after the movement. */
@@ -130,7 +130,7 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The safety stock that a policy change set. May be null. */
   public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
 
-  /** The row's sellable quantity after the movement. Absent on movements booked before model version 10. May be null. */
+  /** The row's sellable quantity after the movement. Absent on movements booked before release 0.6. May be null. */
   public Long sellable() { return read("sellable", JsonNode::asLong); }
 
   /** The record's sequence number in the ledger. */

@@ -41,7 +41,7 @@ public final class NewFulfillment extends JsonModel {
   /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public enum Reporter { TILL, STAFF, SYSTEM }
@@ -83,7 +83,7 @@ public final class NewFulfillment extends JsonModel {
     /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public NewFulfillment build() { return new NewFulfillment(finish("NewFulfillment", "fulfillmentId")); }

@@ -9,7 +9,7 @@ import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Map;
 
-/** Begins an item's launch, or replaces both of its terms and keeps its counters. Needs model version 10. */
+/** Begins an item's launch, or replaces both of its terms and keeps its counters. */
 public final class NewLaunch extends JsonModel {
   public NewLaunch(JsonNode json) { super(json); }
 

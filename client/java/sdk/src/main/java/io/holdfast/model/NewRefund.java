@@ -24,7 +24,7 @@ public final class NewRefund extends JsonModel {
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
-  /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+  /** Whether the payment provider has paid the refund already. It is then never due. */
   public boolean paid() { return at("paid").asBoolean(false); }
 
   /** The payment to refund. Without it, the order's payments share the amount. May be null. */
@@ -53,7 +53,7 @@ public final class NewRefund extends JsonModel {
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
-    /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+    /** Whether the payment provider has paid the refund already. It is then never due. */
     public Builder paid(boolean value) { set("paid", value, false); return this; }
 
     /** The payment to refund. Without it, the order's payments share the amount. */

@@ -17,10 +17,10 @@ public final class NewStocktake extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewStocktake fromPlain(Map<String, Object> fields) { return new NewStocktake(Json.tree(fields)); }
 
-  /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+  /** Whether pages hide the book figures from those who count. The API still returns them. */
   public boolean blind() { return at("blind").asBoolean(false); }
 
-  /** Covers only the items of this category, up to 10,000. Needs model version 9. May be null. */
+  /** Covers only the items of this category, up to 10,000. May be null. */
   public String category() { return read("category", JsonNode::asText); }
 
   /** Covers only these items. */
@@ -43,10 +43,10 @@ public final class NewStocktake extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** Whether pages hide the book figures from those who count. The API still returns them. Needs model version 10. */
+    /** Whether pages hide the book figures from those who count. The API still returns them. */
     public Builder blind(boolean value) { set("blind", value, false); return this; }
 
-    /** Covers only the items of this category, up to 10,000. Needs model version 9. */
+    /** Covers only the items of this category, up to 10,000. */
     public Builder category(String value) { set("category", value, true); return this; }
 
     /** Covers only these items. */

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Stops the sale of an item and its kits in every store. Needs model version 9. */
+/** Stops the sale of an item and its kits in every store. */
 public final class NewStopSale extends JsonModel {
   public NewStopSale(JsonNode json) { super(json); }
 

@@ -20,7 +20,7 @@ public final class NewSubscription extends JsonModel {
   /** A human-readable description. May be null. */
   public String description() { return read("description", JsonNode::asText); }
 
-  /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+  /** Whether order events are sent instead of movements. It excludes <code>signals</code>. */
   public boolean orderEvents() { return at("orderEvents").asBoolean(false); }
 
   /** The secret with which webhook messages are signed. */
@@ -46,7 +46,7 @@ public final class NewSubscription extends JsonModel {
     /** A human-readable description. */
     public Builder description(String value) { set("description", value, true); return this; }
 
-    /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+    /** Whether order events are sent instead of movements. It excludes <code>signals</code>. */
     public Builder orderEvents(boolean value) { set("orderEvents", value, false); return this; }
 
     /** The secret with which webhook messages are signed. */

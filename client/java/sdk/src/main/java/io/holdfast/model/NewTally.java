@@ -16,8 +16,7 @@ public final class NewTally extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewTally fromPlain(Map<String, Object> fields) { return new NewTally(Json.tree(fields)); }
 
-  /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version
-   * 8. */
+  /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. */
   public boolean acceptLate() { return at("acceptLate").asBoolean(false); }
 
   /** A barcode of the item. May be null. */
@@ -52,8 +51,7 @@ public final class NewTally extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version
-     * 8. */
+    /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. */
     public Builder acceptLate(boolean value) { set("acceptLate", value, false); return this; }
 
     /** A barcode of the item. */

@@ -15,8 +15,8 @@ public final class NoticeCommand extends JsonModel implements BatchCommand {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NoticeCommand fromPlain(Map<String, Object> fields) { return new NoticeCommand(Json.tree(fields)); }
 
-  /** The cause by which the notice is grouped and translated, such as <code>over_receipt</code>. Needs model version 9.
-   * Without it, the cause is the code in <code>reason</code>. May be null. */
+  /** The cause by which the notice is grouped and translated, such as <code>over_receipt</code>. Without it, the cause is the
+   * code in <code>reason</code>. May be null. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** Further members of the letter's body, such as <code>itemId</code> and <code>orderId</code>. Defaults to <code>{}</code>. */
@@ -40,8 +40,8 @@ public final class NoticeCommand extends JsonModel implements BatchCommand {
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "notice", false); }
 
-    /** The cause by which the notice is grouped and translated, such as <code>over_receipt</code>. Needs model version 9.
-     * Without it, the cause is the code in <code>reason</code>. */
+    /** The cause by which the notice is grouped and translated, such as <code>over_receipt</code>. Without it, the cause is the
+     * code in <code>reason</code>. */
     public Builder cause(String value) { set("cause", value, true); return this; }
 
     /** Further members of the letter's body, such as <code>itemId</code> and <code>orderId</code>. Defaults to <code>{}</code>. */

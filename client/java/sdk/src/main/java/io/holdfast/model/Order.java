@@ -21,7 +21,7 @@ public final class Order extends JsonModel {
   /** When the order was committed without a payment, in RFC 3339. May be null. */
   public String committedAt() { return read("committedAt", JsonNode::asText); }
 
-  /** When the order was placed, in RFC 3339. Absent on orders from before model version 7. May be null. */
+  /** When the order was placed, in RFC 3339. Absent on orders from before release 0.3. May be null. */
   public String createdAt() { return read("createdAt", JsonNode::asText); }
 
   /** The edits, oldest first. Absent if there are none. */
@@ -93,8 +93,8 @@ public final class Order extends JsonModel {
    * <code>EXPIRED</code>. Only an order with deferred fulfillment becomes <code>COMMITTED</code> or <code>FULFILLED</code>. */
   public String status() { return read("status", JsonNode::asText); }
 
-  /** A number that rises with every change of the order, for <code>ifVersion</code>. Absent before model version 8. May be
-   * null. */
+  /** A number that rises with every change of the order, for <code>ifVersion</code>. Absent on records from before release
+   * 0.4. May be null. */
   public Long version() { return read("version", JsonNode::asLong); }
 
   /** The <code>paymentId</code>s that were <code>REFUND_DUE</code> as a whole until they were charged back. Absent if there

@@ -30,7 +30,7 @@ public final class OrderEdit extends JsonModel {
   /** The sequence number of the order event that recorded it. */
   public long seq() { return at("seq").asLong(); }
 
-  /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and before model
-   * version 10. */
+  /** The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and on records from
+   * before release 0.6. */
   public List<OrderUnits> weighed() { return readList("weighed", OrderUnits::new); }
 }

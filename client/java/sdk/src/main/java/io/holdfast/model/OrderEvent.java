@@ -74,7 +74,7 @@ public final class OrderEvent extends JsonModel implements LedgerRecord {
    * <code>FULFILLED</code>, <code>CANCELLED</code> or <code>EXPIRED</code>. */
   public String status() { return read("status", JsonNode::asText); }
 
-  /** The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version
-   * 7. */
+  /** The stores in which the order has a line, or had one before this event replaced its lines. Absent on records from before
+   * release 0.3. */
   public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
 }

@@ -23,8 +23,7 @@ public final class PayOrder extends JsonModel {
   /** The currency of the amount. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
 
-  /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
-   * model version 10. */
+  /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. */
   public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
 
   /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
@@ -32,14 +31,14 @@ public final class PayOrder extends JsonModel {
   public String holdId() { return read("holdId", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: with <code>REFUSE</code> (the default) the payment is
-   * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. Needs model version 10. May be null. */
+   * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a
-   * missing amount. Needs model version 10. */
+   * missing amount. */
   public boolean merge() { return at("merge").asBoolean(false); }
 
   /** <code>SUCCEEDED</code> or <code>FAILED</code>. */
@@ -73,12 +72,10 @@ public final class PayOrder extends JsonModel {
     /** The currency of the amount. */
     public Builder currency(String value) { set("currency", value, true); return this; }
 
-    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
-     * model version 10. */
+    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. */
     public Builder expectedLines(List<ExpectedLine> value) { set("expectedLines", value, true); return this; }
 
-    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. Needs
-     * model version 10. */
+    /** The basket that was priced, whatever its stores. If the order has another, the payment is <code>REFUND_DUE</code>. */
     public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
 
     /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
@@ -86,7 +83,7 @@ public final class PayOrder extends JsonModel {
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
     /** What to do if the goods of a line are gone: with <code>REFUSE</code> (the default) the payment is
-     * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. Needs model version 10. */
+     * <code>REFUND_DUE</code>, and with <code>ACCEPT</code> it buys the order. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
@@ -96,7 +93,7 @@ public final class PayOrder extends JsonModel {
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a
-     * missing amount. Needs model version 10. */
+     * missing amount. */
     public Builder merge(boolean value) { set("merge", value, false); return this; }
 
     /** <code>SUCCEEDED</code> or <code>FAILED</code>. */

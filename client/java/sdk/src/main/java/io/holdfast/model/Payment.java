@@ -19,8 +19,8 @@ public final class Payment extends JsonModel {
 
   /** Why the payment became <code>REFUND_DUE</code>: <code>INSUFFICIENT_STOCK</code>, <code>SALE_STOPPED</code>,
    * <code>LINES_CHANGED</code>, <code>ORDER_EXPIRED</code>, <code>ORDER_CANCELLED</code>, <code>ALREADY_PAID</code>, or that
-   * of a launch, such as <code>NOT_STARTED</code> or <code>OWNER_LIMIT</code>. Later releases can add causes. Absent before
-   * model version 10. May be null. */
+   * of a launch, such as <code>NOT_STARTED</code> or <code>OWNER_LIMIT</code>. Later releases can add causes. Absent on
+   * records from before release 0.6. May be null. */
   public String cause() { return read("cause", JsonNode::asText); }
 
   /** Whether the buyer's bank has taken it back. Absent if not. */

@@ -24,7 +24,7 @@ public final class PlaceOrder extends JsonModel {
   /** Whether several stores may share a group line that no single store can supply. */
   public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
 
-  /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+  /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
   public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
 
   /** An open hold that becomes the order's hold without releasing its stock. May be null. */
@@ -38,7 +38,7 @@ public final class PlaceOrder extends JsonModel {
   public String holdId() { return read("holdId", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
-   * <code>ACCEPT</code> places it. Needs model version 10. May be null. */
+   * <code>ACCEPT</code> places it. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The ordered lines. */
@@ -83,10 +83,10 @@ public final class PlaceOrder extends JsonModel {
     /** Whether several stores may share a group line that no single store can supply. */
     public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
 
-    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
     public Builder expectedLines(List<ExpectedLine> value) { set("expectedLines", value, true); return this; }
 
-    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
     public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
 
     /** An open hold that becomes the order's hold without releasing its stock. */
@@ -100,7 +100,7 @@ public final class PlaceOrder extends JsonModel {
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
     /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
-     * <code>ACCEPT</code> places it. Needs model version 10. */
+     * <code>ACCEPT</code> places it. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The ordered lines. */

@@ -24,7 +24,7 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
   /** Whether several stores may share a group line that no single store can supply. */
   public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
 
-  /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+  /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
   public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
 
   /** An open hold that becomes the order's hold without releasing its stock. May be null. */
@@ -41,7 +41,7 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
   /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
-   * <code>ACCEPT</code> places it. Needs model version 10. May be null. */
+   * <code>ACCEPT</code> places it. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The ordered lines. */
@@ -88,10 +88,10 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
     /** Whether several stores may share a group line that no single store can supply. */
     public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
 
-    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
     public Builder expectedLines(List<ExpectedLine> value) { set("expectedLines", value, true); return this; }
 
-    /** The basket that was priced, whatever its stores. Another basket is refused with 409. Needs model version 10. */
+    /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
     public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
 
     /** An open hold that becomes the order's hold without releasing its stock. */
@@ -107,7 +107,7 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses an order from a hold with 409, and
-     * <code>ACCEPT</code> places it. Needs model version 10. */
+     * <code>ACCEPT</code> places it. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The ordered lines. */

@@ -36,7 +36,7 @@ public final class PolicyCommand extends JsonModel implements BatchCommand {
   public Long plannedSafetyStock() { return read("plannedSafetyStock", JsonNode::asLong); }
 
   /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-   * sellable, and needs model version 8. May be null. */
+   * sellable. May be null. */
   public Long rankingBuffer() { return read("rankingBuffer", JsonNode::asLong); }
 
   /** The number of units that holds may not reserve. May be null. */
@@ -86,11 +86,11 @@ public final class PolicyCommand extends JsonModel implements BatchCommand {
     public Builder plannedSafetyStock(Long value) { set("plannedSafetyStock", value, true); return this; }
 
     /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-     * sellable, and needs model version 8. */
+     * sellable. */
     public Builder rankingBuffer(long value) { set("rankingBuffer", value, true); return this; }
 
     /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
-     * sellable, and needs model version 8. */
+     * sellable. */
     public Builder rankingBuffer(Long value) { set("rankingBuffer", value, true); return this; }
 
     /** The number of units that holds may not reserve. */

@@ -18,11 +18,10 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static PutCatalogItemCommand fromPlain(Map<String, Object> fields) { return new PutCatalogItemCommand(Json.tree(fields)); }
 
-  /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+  /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. */
   public Map<String, String> attributes() { return readMap("attributes", JsonNode::asText); }
 
-  /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. Needs model version 9.
-   * May be null. */
+  /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. May be null. */
   public String category() { return read("category", JsonNode::asText); }
 
   /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
@@ -34,11 +33,11 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
   /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
   public boolean correction() { return at("correction").asBoolean(false); }
 
-  /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. May be null. */
+  /** The current cost. If absent, it stays as it is. Null removes it. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-   * absent, a changed cost applies from now. Needs model version 10. May be null. */
+   * absent, a changed cost applies from now. May be null. */
   public Instant costFrom() { return read("costFrom", node -> Instant.parse(node.asText())); }
 
   /** May be null. */
@@ -58,7 +57,7 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
-  /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. May be null. */
+  /** Who supplies the item. If absent, it stays as it is. Null removes it. May be null. */
   public String supplier() { return read("supplier", JsonNode::asText); }
 
   /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
@@ -73,10 +72,10 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "putCatalogItem", false); }
 
-    /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. Needs model version 9. */
+    /** Pairs such as size and colour, which replace all earlier ones. If absent, they stay as they are. */
     public Builder attributes(Map<String, String> value) { set("attributes", value, true); return this; }
 
-    /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    /** The group of goods, such as <code>Dairy</code>. If absent, it stays as it is. Null removes it. */
     public Builder category(String value) { set("category", value, true); return this; }
 
     /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
@@ -94,11 +93,11 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
     /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
     public Builder correction(boolean value) { set("correction", value, false); return this; }
 
-    /** The current cost. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    /** The current cost. If absent, it stays as it is. Null removes it. */
     public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-     * absent, a changed cost applies from now. Needs model version 10. */
+     * absent, a changed cost applies from now. */
     public Builder costFrom(Instant value) { set("costFrom", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
@@ -119,7 +118,7 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }
 
-    /** Who supplies the item. If absent, it stays as it is. Null removes it. Needs model version 9. */
+    /** Who supplies the item. If absent, it stays as it is. Null removes it. */
     public Builder supplier(String value) { set("supplier", value, true); return this; }
 
     /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */

@@ -30,7 +30,7 @@ public final class Receive extends JsonModel {
   public long qty() { return at("qty").asLong(); }
 
   /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
-   * grams. Needs model version 9. May be null. */
+   * grams. May be null. */
   public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
 
   /** A free-text reason. May be null. */
@@ -39,7 +39,7 @@ public final class Receive extends JsonModel {
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   /** The import that this request belongs to. A retry may name another. May be null. */
@@ -70,7 +70,7 @@ public final class Receive extends JsonModel {
     public Builder qty(long value) { set("qty", value, false); return this; }
 
     /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
-     * grams. Needs model version 9. */
+     * grams. */
     public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
 
     /** A free-text reason. */
@@ -79,7 +79,7 @@ public final class Receive extends JsonModel {
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The import that this request belongs to. A retry may name another. */

@@ -23,8 +23,7 @@ public final class ReceiveTransfer extends JsonModel {
    * units that this reporter has yet to report. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** When the goods arrived, in RFC 3339. May be null. */
@@ -33,7 +32,7 @@ public final class ReceiveTransfer extends JsonModel {
   /** The quantity received. Defaults to everything still in transit. May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public enum Reporter { TILL, STAFF, SYSTEM }
@@ -54,10 +53,10 @@ public final class ReceiveTransfer extends JsonModel {
      * units that this reporter has yet to report. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** When the goods arrived, in RFC 3339. */
@@ -69,7 +68,7 @@ public final class ReceiveTransfer extends JsonModel {
     /** The quantity received. Defaults to everything still in transit. */
     public Builder qty(Long value) { set("qty", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public ReceiveTransfer build() { return new ReceiveTransfer(finish("ReceiveTransfer")); }

@@ -26,8 +26,7 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
    * units that this reporter has yet to report. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** When the goods arrived, in RFC 3339. May be null. */
@@ -38,7 +37,7 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
   /** The quantity received. Defaults to everything still in transit. May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public String transferId() { return read("transferId", JsonNode::asText); }
@@ -63,10 +62,10 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
      * units that this reporter has yet to report. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** When the goods arrived, in RFC 3339. */
@@ -78,7 +77,7 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
     /** The quantity received. Defaults to everything still in transit. */
     public Builder qty(Long value) { set("qty", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public Builder transferId(String value) { set("transferId", value, false); return this; }

@@ -31,7 +31,7 @@ public final class RequestRefundCommand extends JsonModel implements BatchComman
 
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+  /** Whether the payment provider has paid the refund already. It is then never due. */
   public boolean paid() { return at("paid").asBoolean(false); }
 
   /** The payment to refund. Without it, the order's payments share the amount. May be null. */
@@ -64,7 +64,7 @@ public final class RequestRefundCommand extends JsonModel implements BatchComman
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 
-    /** Whether the payment provider has paid the refund already. It is then never due. Needs model version 10. */
+    /** Whether the payment provider has paid the refund already. It is then never due. */
     public Builder paid(boolean value) { set("paid", value, false); return this; }
 
     /** The payment to refund. Without it, the order's payments share the amount. */

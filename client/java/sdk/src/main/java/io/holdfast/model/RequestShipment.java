@@ -9,7 +9,7 @@ import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Map;
 
-/** Ships the goods of a requested transfer. Needs model version 9. */
+/** Ships the goods of a requested transfer. */
 public final class RequestShipment extends JsonModel {
   public RequestShipment(JsonNode json) { super(json); }
 

@@ -40,7 +40,7 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
   /** A free-text reason, which is also the reason of the block. May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   /** The caller's id for the return, which makes retries idempotent. */
@@ -81,7 +81,7 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
     /** A free-text reason, which is also the reason of the block. */
     public Builder reason(String value) { set("reason", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The caller's id for the return, which makes retries idempotent. */

@@ -36,7 +36,7 @@ public final class Row extends JsonModel {
   /** The quantity in transit to the row, from other stores and from suppliers. */
   public long incoming() { return at("incoming").asLong(); }
 
-  /** In <code>GET /snapshot</code> only, from model version 5 on: the transfers that make up <code>incoming</code>. */
+  /** In <code>GET /snapshot</code> only: the transfers that make up <code>incoming</code>. */
   public List<IncomingTransfer> incomingTransfers() { return readList("incomingTransfers", IncomingTransfer::new); }
 
   /** The item that this row counts. */

@@ -26,7 +26,7 @@ public final class RowBody extends JsonModel {
   /** The part of <code>reserved</code> that paid orders have yet to fulfil. */
   public long committed() { return at("committed").asLong(); }
 
-  /** Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5. */
+  /** Units in transit to the row, from other stores and from suppliers. */
   public long incoming() { return at("incoming").asLong(); }
 
   /** The ID of the item whose stock this row tracks. */

@@ -30,14 +30,14 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
-  /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. May be null. */
+  /** The reference or id of the order whose goods were rung up. It need not exist yet. May be null. */
   public String orderReference() { return read("orderReference", JsonNode::asText); }
 
   /** The quantity sold. */
   public long qty() { return at("qty").asLong(); }
 
   /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
-   * grams. Needs model version 9. May be null. */
+   * grams. May be null. */
   public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
 
   /** A free-text note, such as why or where the sale happened. May be null. */
@@ -46,7 +46,7 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** The reporting system. Goods that several of them report count once. Needs model version 9. May be null. */
+  /** The reporting system. Goods that several of them report count once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   public String storeId() { return read("storeId", JsonNode::asText); }
@@ -71,14 +71,14 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
     /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
-    /** The reference or id of the order whose goods were rung up. It need not exist yet. Needs model version 9. */
+    /** The reference or id of the order whose goods were rung up. It need not exist yet. */
     public Builder orderReference(String value) { set("orderReference", value, true); return this; }
 
     /** The quantity sold. */
     public Builder qty(long value) { set("qty", value, false); return this; }
 
     /** If the item is named by a barcode, whether <code>qty</code> counts <code>LABELS</code>, or <code>UNITS</code> such as
-     * grams. Needs model version 9. */
+     * grams. */
     public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
 
     /** A free-text note, such as why or where the sale happened. */
@@ -87,7 +87,7 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
 
-    /** The reporting system. Goods that several of them report count once. Needs model version 9. */
+    /** The reporting system. Goods that several of them report count once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }

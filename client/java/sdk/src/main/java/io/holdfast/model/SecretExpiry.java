@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Ends old secrets of an API key now. It needs model version 9. */
+/** Ends old secrets of an API key now. */
 public final class SecretExpiry extends JsonModel {
   public SecretExpiry(JsonNode json) { super(json); }
 

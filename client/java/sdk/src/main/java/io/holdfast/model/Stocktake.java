@@ -54,8 +54,8 @@ public final class Stocktake extends JsonModel {
   /** Its label. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** The run of its counts, which <code>holdfast undo</code> takes. Absent until one is booked, and before model version 8.
-   * May be null. */
+  /** The run of its counts, which <code>holdfast undo</code> takes. Absent until one is booked, and on records from before
+   * release 0.4. May be null. */
   public String runId() { return read("runId", JsonNode::asText); }
 
   /** The number of items that it covers, if it lists them. May be null. */
@@ -79,7 +79,7 @@ public final class Stocktake extends JsonModel {
   /** What posting does with uncounted rows. Absent before it is posted. May be null. */
   public String uncounted() { return read("uncounted", JsonNode::asText); }
 
-  /** A number that changes with its tallies and status, for <code>ifVersion</code>. Absent before model version 9. May be
-   * null. */
+  /** A number that changes with its tallies and status, for <code>ifVersion</code>. Absent on records from before release
+   * 0.5. May be null. */
   public Long version() { return read("version", JsonNode::asLong); }
 }

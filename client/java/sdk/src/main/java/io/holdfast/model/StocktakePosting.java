@@ -15,8 +15,7 @@ public final class StocktakePosting extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static StocktakePosting fromPlain(Map<String, Object> fields) { return new StocktakePosting(Json.tree(fields)); }
 
-  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. May
-   * be null. */
+  /** If given, the request is refused unless this is still the stocktake's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** What happens to the rows that nobody has tallied. */
@@ -29,10 +28,10 @@ public final class StocktakePosting extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the stocktake's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** What happens to the rows that nobody has tallied. */

@@ -9,7 +9,7 @@ import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Map;
 
-/** Creates or changes a store's record. A member that is absent stays as it is, and null removes it. Needs model version 9. */
+/** Creates or changes a store's record. A member that is absent stays as it is, and null removes it. */
 public final class StoreChange extends JsonModel {
   public StoreChange(JsonNode json) { super(json); }
 

@@ -34,8 +34,7 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
   /** May be null. */
   public Long counted() { return read("counted", JsonNode::asLong); }
 
-  /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9.
-   * May be null. */
+  /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. May be null. */
   public Long delta() { return read("delta", JsonNode::asLong); }
 
   public String eventId() { return read("eventId", JsonNode::asText); }
@@ -62,16 +61,16 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
    * <code>RETURN</code> left with. May be null. */
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** The reference or id of the order whose goods a <code>SALE</code> rings up, which needs model version 9. For a
-   * <code>RETURN</code> that staff have taken, it stands in place of <code>orderId</code>. The units are booked once, even
-   * if others report them too. May be null. */
+  /** The reference or id of the order whose goods a <code>SALE</code> rings up. For a <code>RETURN</code> that staff have
+   * taken, it stands in place of <code>orderId</code>. The units are booked once, even if others report them too. May be
+   * null. */
   public String orderReference() { return read("orderReference", JsonNode::asText); }
 
   /** May be null. */
   public Long qty() { return read("qty", JsonNode::asLong); }
 
-  /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. Needs
-   * model version 9. May be null. */
+  /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. May be
+   * null. */
   public String qtyCounts() { return read("qtyCounts", JsonNode::asText); }
 
   /** May be null. */
@@ -87,7 +86,7 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
   /** The open units that a <code>SUBSTITUTION</code> replaces. May be null. */
   public Long replacesQty() { return read("replacesQty", JsonNode::asLong); }
 
-  /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. May be null. */
+  /** Who reports the event. Goods that several reporters tell of are booked once. May be null. */
   public String reporter() { return read("reporter", JsonNode::asText); }
 
   /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. May be null. */
@@ -138,10 +137,10 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
     public Builder counted(Long value) { set("counted", value, true); return this; }
 
-    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9. */
+    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. */
     public Builder delta(long value) { set("delta", value, true); return this; }
 
-    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. Needs model version 9. */
+    /** The units that an <code>ADJUSTMENT</code> adds, or removes if it is negative. It must not be 0. */
     public Builder delta(Long value) { set("delta", value, true); return this; }
 
     public Builder eventId(String value) { set("eventId", value, false); return this; }
@@ -173,17 +172,15 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
      * <code>RETURN</code> left with. */
     public Builder orderId(String value) { set("orderId", value, true); return this; }
 
-    /** The reference or id of the order whose goods a <code>SALE</code> rings up, which needs model version 9. For a
-     * <code>RETURN</code> that staff have taken, it stands in place of <code>orderId</code>. The units are booked once, even
-     * if others report them too. */
+    /** The reference or id of the order whose goods a <code>SALE</code> rings up. For a <code>RETURN</code> that staff have
+     * taken, it stands in place of <code>orderId</code>. The units are booked once, even if others report them too. */
     public Builder orderReference(String value) { set("orderReference", value, true); return this; }
 
     public Builder qty(long value) { set("qty", value, true); return this; }
 
     public Builder qty(Long value) { set("qty", value, true); return this; }
 
-    /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. Needs
-     * model version 9. */
+    /** Whether the quantities of barcodes count <code>LABELS</code>, or <code>UNITS</code> of the item such as grams. */
     public Builder qtyCounts(QtyCounts value) { set("qtyCounts", value, true); return this; }
 
     public Builder reason(String value) { set("reason", value, true); return this; }
@@ -200,7 +197,7 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
     /** The open units that a <code>SUBSTITUTION</code> replaces. */
     public Builder replacesQty(Long value) { set("replacesQty", value, true); return this; }
 
-    /** Who reports the event. Goods that several reporters tell of are booked once. Needs model version 9. */
+    /** Who reports the event. Goods that several reporters tell of are booked once. */
     public Builder reporter(Reporter value) { set("reporter", value, true); return this; }
 
     /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. */

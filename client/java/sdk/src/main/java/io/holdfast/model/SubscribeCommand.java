@@ -25,7 +25,7 @@ public final class SubscribeCommand extends JsonModel implements BatchCommand {
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
-  /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+  /** Whether order events are sent instead of movements. It excludes <code>signals</code>. */
   public boolean orderEvents() { return at("orderEvents").asBoolean(false); }
 
   /** The secret with which webhook messages are signed. */
@@ -53,7 +53,7 @@ public final class SubscribeCommand extends JsonModel implements BatchCommand {
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
-    /** Whether order events are sent instead of movements. It needs model version 10, and excludes <code>signals</code>. */
+    /** Whether order events are sent instead of movements. It excludes <code>signals</code>. */
     public Builder orderEvents(boolean value) { set("orderEvents", value, false); return this; }
 
     /** The secret with which webhook messages are signed. */

@@ -50,7 +50,7 @@ public final class Transfer extends JsonModel {
   /** The quantity received so far. */
   public long received() { return at("received").asLong(); }
 
-  /** The reference with which it was created. If that was before model version 8, it is present only in a list with
+  /** The reference with which it was created. If that was before release 0.4, it is present only in a list with
    * <code>withReference</code>, while the ledger has it. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
@@ -79,7 +79,7 @@ public final class Transfer extends JsonModel {
   /** The id that identifies this transfer when it is received, closed or cancelled. */
   public String transferId() { return read("transferId", JsonNode::asText); }
 
-  /** A number that changes with the transfer, for <code>ifVersion</code>. Compare it only for equality. Absent before model
-   * version 9. May be null. */
+  /** A number that changes with the transfer, for <code>ifVersion</code>. Compare it only for equality. Absent on records
+   * from before release 0.5. May be null. */
   public Long version() { return read("version", JsonNode::asLong); }
 }

@@ -19,8 +19,7 @@ public final class TransferChange extends JsonModel {
   /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
 
-  /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. May be
-   * null. */
+  /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The new total of a supplier's delivery, which includes the units that have arrived. May be null. */
@@ -34,10 +33,10 @@ public final class TransferChange extends JsonModel {
     /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
     public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the transfer's <code>version</code>. Needs model version 9. */
+    /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The new total of a supplier's delivery, which includes the units that have arrived. */

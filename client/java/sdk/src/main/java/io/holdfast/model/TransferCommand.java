@@ -49,8 +49,7 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
   /** The business document behind the transfer, such as a purchase order. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-   * model version 9. */
+  /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. */
   public boolean requested() { return at("requested").asBoolean(false); }
 
   /** The name of the supplier of a delivery. May be null. */
@@ -96,8 +95,7 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
     /** The business document behind the transfer, such as a purchase order. */
     public Builder reference(String value) { set("reference", value, true); return this; }
 
-    /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. Needs
-     * model version 9. */
+    /** Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped. */
     public Builder requested(boolean value) { set("requested", value, false); return this; }
 
     /** The name of the supplier of a delivery. */
