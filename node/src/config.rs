@@ -137,8 +137,8 @@ settings! {
     /// Interval between comparisons of this node's state digest with the other members', in milliseconds; 0 disables the check
     /// [default: 10000]
     [value_name = "MS"] compare_every_ms: u64 = "HOLDFAST_COMPARE_EVERY_MS";
-    /// Keep the cluster at its model version after an upgrade, so that it can be rolled back to the previous release. Without this
-    /// on any node, the leader raises the version a minute after every member runs this release [default: false]
+    /// Keep the cluster at its model version after an upgrade, so that it can be rolled back to 0.6, though not to an
+    /// earlier release. Without this on any node, the leader raises the version a minute after every member runs this release [default: false]
     [value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"] hold_model_version: bool = "HOLDFAST_HOLD_MODEL_VERSION";
     /// Shortens that minute, for tests
     [hide = true] raise_model_version_after: String = "HOLDFAST_RAISE_MODEL_VERSION_AFTER";

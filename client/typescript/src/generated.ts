@@ -117,7 +117,7 @@ export interface components {
     ApiKeyList: {
       /** The keys, sorted by name. */
       keys: ApiKey[];
-      /** When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5. */
+      /** When the responding node started to record the use of keys, in RFC 3339. */
       usesSince?: string | null;
     };
     /** Consecutive records of the archive. */
@@ -1446,7 +1446,7 @@ export interface components {
     };
     /** Creates an API key with at least one role. */
     NewApiKey: {
-      /** Further roles, such as `browse`, `till` or `floor`. These three need model version 8. */
+      /** Further roles, such as `browse`, `till` or `floor`. */
       limitedRoles?: RoleName[];
       /** The key's name, which is recorded as the actor of every command sent with it. */
       name: Actor;
@@ -1497,7 +1497,7 @@ export interface components {
     NewEnrolment: {
       /** The name of the device's key, which is recorded as the actor of its commands. */
       name: Actor;
-      /** The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`. */
+      /** The device's role: `stock`, which is the default, `floor`, `till` or `browse`. */
       role?: RoleName | null;
       /** The device's store. */
       storeId: StoreId;

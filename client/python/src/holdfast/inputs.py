@@ -862,7 +862,7 @@ class NewApiKey(TypedDict):
     """Creates an API key with at least one role."""
 
     limitedRoles: ReadOnly[NotRequired[list[RoleName]]]
-    """Further roles, such as `browse`, `till` or `floor`. These three need model version 8."""
+    """Further roles, such as `browse`, `till` or `floor`."""
     name: ReadOnly[Actor]
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: ReadOnly[list[Role]]
@@ -919,7 +919,7 @@ class NewEnrolment(TypedDict):
     name: ReadOnly[Actor]
     """The name of the device's key, which is recorded as the actor of its commands."""
     role: ReadOnly[NotRequired[RoleName | None]]
-    """The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`."""
+    """The device's role: `stock`, which is the default, `floor`, `till` or `browse`."""
     storeId: ReadOnly[StoreId | UUID]
     """The device's store."""
 

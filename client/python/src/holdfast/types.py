@@ -2123,7 +2123,7 @@ class ApiKeyList(TypedDict):
     keys: list[ApiKey]
     """The keys, sorted by name."""
     usesSince: NotRequired[str | None]
-    """When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5."""
+    """When the responding node started to record the use of keys, in RFC 3339."""
 
 
 @final
@@ -3448,7 +3448,7 @@ class NewApiKey(TypedDict):
     """Creates an API key with at least one role."""
 
     limitedRoles: NotRequired[list[RoleName]]
-    """Further roles, such as `browse`, `till` or `floor`. These three need model version 8."""
+    """Further roles, such as `browse`, `till` or `floor`."""
     name: Actor
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: list[Role]
@@ -3509,7 +3509,7 @@ class NewEnrolment(TypedDict):
     name: Actor
     """The name of the device's key, which is recorded as the actor of its commands."""
     role: NotRequired[RoleName | None]
-    """The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`."""
+    """The device's role: `stock`, which is the default, `floor`, `till` or `browse`."""
     storeId: StoreId
     """The device's store."""
 

@@ -16,7 +16,7 @@ open_requests! {
         /// The device's store.
         store_id: StoreId,
         ;
-        /// The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`.
+        /// The device's role: `stock`, which is the default, `floor`, `till` or `browse`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         role: Option<RoleName>,
     }

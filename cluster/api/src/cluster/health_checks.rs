@@ -164,10 +164,10 @@ checks! {
         "Take a backup with `holdfast backup`, and schedule them. If they are scheduled, read the scheduler's standard error.";
     ModelVersionRaisable: "model_version_raisable", Warning,
         "An upgrade is unfinished, so the cluster still has the rules of the previous release.",
-        "The leader finishes it a minute after every member runs this release. Upgrade the other nodes, and remove those that are gone for good. Once you no longer need to roll back, restart those that have `--hold-model-version` without it.";
+        "The upgrade finishes a minute after every member runs this release. Upgrade any node that does not, and remove any that is gone for good. Once you no longer need to roll back, restart those that have `--hold-model-version` without it.";
     ReleaseTooOld: "release_too_old", Failure,
         "A member runs a release before 0.6, which cannot be upgraded node by node.",
-        "Stop all nodes, and start each with this release on its own directory. No data is lost.";
+        "If it has stopped, start it with this release. Otherwise stop all nodes, and start each with this release on its own directory. No data is lost.";
     NodeUnchecked: "node_unchecked", Warning,
         "A member responds, but did not run its checks.",
         "Check its load and its log.";
@@ -228,6 +228,6 @@ impl HealthCheck {
     /// Whether a finding is a reminder of routine work instead of a fault. One node that knows the work to be done settles it.
     #[must_use]
     pub const fn is_reminder(self) -> bool {
-        matches!(self, Self::RefundsHeld | Self::BackupOverdue | Self::ModelVersionRaisable)
+        matches!(self, Self::RefundsHeld | Self::BackupOverdue)
     }
 }

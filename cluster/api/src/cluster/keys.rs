@@ -21,7 +21,7 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(with = "Vec<Role>"))]
         roles: Vec<RoleName>,
         ;
-        /// Further roles, such as `browse`, `till` or `floor`. These three need model version 8.
+        /// Further roles, such as `browse`, `till` or `floor`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         limited_roles: Vec<RoleName>,
         /// The stores that the key is restricted to. If absent, it has access to all stores.
@@ -63,7 +63,7 @@ open_responses! {
     KeyList {
         /// The keys, sorted by name.
         keys: Vec<ListedKey>,
-        /// When the responding node started to record the use of keys, in RFC 3339. Absent from a node of release 0.5.
+        /// When the responding node started to record the use of keys, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         uses_since: Option<String>,
     }

@@ -101,7 +101,7 @@ pub fn describe(document: &mut crate::openapi::Document) {
     document.tag("Cluster");
     document
         .operation(ModelVersionRoute::Plan, "planModelVersion", "Preview a raise of the model version")
-        .query::<u32>("to", "The new version. Defaults to the highest that the leader supports.")
+        .query::<u32>("to", "The new version. Defaults to the newest of the responding node's release.")
         .looks()
         .answers::<RaisePlan>(200, "What the raise would do.");
 }

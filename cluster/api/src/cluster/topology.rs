@@ -20,7 +20,7 @@ pub struct Topology {
     pub leader_id: Option<u64>,
     /// Each member's ID and advertised client address.
     pub members: Vec<(u64, String)>,
-    /// The IDs of the members that do not vote, any of which may be a standby. Nodes of release 0.4 and earlier do not report them.
+    /// The IDs of the members that do not vote, any of which may be a standby.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub learners: Option<Vec<u64>>,
     /// The epochs of the clusters that this node has fenced. Clients must not use their nodes any more.

@@ -108,7 +108,8 @@ fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     body.version = inventory.stocktake_version(view.id);
     body.category = inventory.stocktake_category(view.id).cloned();
     body.blind = inventory.is_stocktake_blind(view.id);
-    if matches!(view.status, model::StocktakeStatus::Posting | model::StocktakeStatus::Posted) {
+    let has_begun = view.status == model::StocktakeStatus::Posting && body.booked_items > 0;
+    if has_begun || view.status == model::StocktakeStatus::Posted {
         let run = RunId::from_uuid(view.id.uuid());
         body.run_id = inventory.run_records(run).map(|_| run);
     }

@@ -1,4 +1,4 @@
-//! Keeps values that clients cannot read back out of the log, because a member on release 0.3 would serve them as they are. The
+//! Keeps values that clients cannot read back out of the log. The
 //! write path calls it on the leader after fingerprints have been taken, so a retry by idempotency key is unaffected.
 //!
 //! A retry by transfer id is compared with what its first attempt stored, which release 0.3 did not clamp. Such a retry books

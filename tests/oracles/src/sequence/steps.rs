@@ -64,7 +64,8 @@ fn setup_step() -> impl Strategy<Value = Step> {
 fn step(scale: Scale) -> impl Strategy<Value = Step> {
     let offset = match scale {
         Scale::Small => (-100_000..100_000_i64).boxed(),
-        Scale::Extreme => any::<i64>().boxed(),
+        // The step from one offset to the next must fit an `i64`, or a count cannot follow the clock.
+        Scale::Extreme => (i64::MIN / 2..=i64::MAX / 2).boxed(),
     };
     let offset = one_of![9 => Just(None), 1 => offset.prop_map(Some)];
     (passes(scale), offset, vec(draft(command(scale)), 0..=4))

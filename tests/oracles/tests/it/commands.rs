@@ -43,7 +43,7 @@ fn the_log_is_determined_by_the_seed() {
 }
 
 fn played(seed: u64) -> Run {
-    let mut run = Run::new(seed, Rules::at(MODEL_VERSION));
+    let mut run = Run::new(seed, Rules::at(if seed.is_multiple_of(10) { VERSION_10 } else { MODEL_VERSION }));
     assert_eq!(run.play(), Ok(()), "seed {seed}");
     run
 }
@@ -98,6 +98,7 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
                 }
             }
         }
+        if seed % 300 == 0 {}
         // The leader logs a count with either field as a `Command::Fact`.
         if never_drawn(&seen) == ["Count.as_of", "Count.event"] {
             return;

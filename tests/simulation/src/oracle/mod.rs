@@ -224,7 +224,8 @@ impl Oracle {
     ) {
         self.0.world.cover(|coverage| coverage.count("feed records checked", records.len() as u64));
         let committed = self.0.committed.lock();
-        let convert = |record: &Record| holdfast_api::Record::from(record);
+        let convert =
+            |record: &Record| holdfast_api::Record::of(record, committed.inventory.version_10_after());
         let checked = feed::check(&committed, (after, upto), records, wants, convert);
         self.report_if_failed("feed", checked);
     }

@@ -127,12 +127,10 @@ pub async fn diagnose(client: &Client, nodes: &[NodeResponse<Status>]) -> Diagno
     );
     let mut reports = Vec::new();
     let mut refusal = None;
-    // An older release may refuse the route that it lacks.
-    let has_route = gauges.iter().any(|gauges| gauges.quorum.is_some());
     for response in responses.into_iter().flatten() {
         match response {
             Ok(report) => reports.push(report),
-            Err(error @ Error::Refused(_)) if has_route => refusal = Some(error),
+            Err(error @ Error::Refused(_)) => refusal = Some(error),
             Err(_) => {}
         }
     }
@@ -184,8 +182,8 @@ fn missing_report(
     })
 }
 
-/// The conditions that a node shows in its public metrics. They stand in for the report of an older release, or one that the caller
-/// may not read. Each is `None` if it is unknown.
+/// The conditions that a node shows in its public metrics. They stand in for a report that the caller may not read.
+/// Each is `None` if it is unknown.
 #[derive(Default)]
 pub struct Gauges {
     pub storage_low: Option<bool>,

@@ -31,7 +31,7 @@ pub async fn run(client: &Client, out: &Output, to: Option<u32>) -> CliResult {
     if let Some(newest) = newest.filter(|newest| to.is_none() && *newest > plan.target) {
         let older = plan.members.iter().filter(|member| member.highest < Some(newest));
         let older = Vec::from_iter(older.map(|member| member.id.to_string())).join(", ");
-        out.line(&format!("The target is the leader's highest version. For version {newest}, first upgrade these members, or restart them without --hold-model-version: {older}."))?;
+        out.line(&format!("The target is the leader's highest version. For version {newest}, first upgrade these members: {older}."))?;
     }
     out.line("This was a dry run: nothing was changed.")?;
     match plan.refusal {

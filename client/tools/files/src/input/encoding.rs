@@ -78,7 +78,15 @@ impl Text {
                 let mut sample = Vec::new();
                 self.input.by_ref().take(SAMPLE_BYTES as u64).read_until(b'\n', &mut sample)?;
                 detector.feed(&sample, sample.len() < SAMPLE_BYTES);
-                self.state = State::of(detector.guess(Some(WESTERN_DOMAIN), Utf8Detection::Allow));
+                let guess = detector.guess(Some(WESTERN_DOMAIN), Utf8Detection::Allow);
+                // Western text such as `1ºA y 2ºB` is valid in those encodings too, and they would swallow the letters of ids.
+                if guess != UTF_8 && !guess.is_single_byte() {
+                    return Err(io::Error::other(format!(
+                        "the file's encoding is unclear: pass --encoding windows-1252 for Western text, or --encoding {}",
+                        guess.name()
+                    )));
+                }
+                self.state = State::of(guess);
                 let rest = std::mem::replace(&mut self.input, Box::new(io::empty()));
                 self.input = Box::new(Cursor::new(sample).chain(rest));
                 0

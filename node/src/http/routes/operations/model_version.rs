@@ -22,8 +22,7 @@ async fn plan(State(app): State<App>, uri: Uri) -> HandlerResult {
     await_consistency(&app, &params).await?;
     let replica = app.replica();
     let supported = replica.supported_versions().await;
-    let of_leader = replica.status().leader.and_then(|leader| supported.0.get(&leader.id)?.clone().ok());
-    let target = to.or(of_leader).unwrap_or(MODEL_VERSION);
+    let target = to.unwrap_or(MODEL_VERSION);
     let current = replica.read(Inventory::model_version);
     let refusal = supported.refusal(current, target);
     Ok(json(200, &RaisePlan::new(current, target, supported.0, refusal)))

@@ -1,9 +1,7 @@
 //! `holdfast doctor`, `holdfast status`, the metrics and the log report the same faults. The chaos tests cover disks and clocks.
 
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::scenario::requests::{create, line, paid_order, put};
-use holdfast_kit::scenario::upgrade::fixture_dir;
 use holdfast_kit::{Cli, Cluster, Http, OrderService, Receiver, Refunder, Sync, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -137,22 +135,6 @@ async fn notices_are_counted_apart_from_failures_and_a_dropped_one_is_a_warning(
     for kind in ["FAILURE", "NOTICE"] {
         let listed = cli.text(&["dead-letter", "list", "--kind", &kind.to_lowercase()]).await;
         assert_eq!((listed.matches(kind).count(), listed.matches("DEAD").count()), (1, 1), "{listed}");
-    }
-}
-
-#[tokio::test]
-async fn under_model_version_9_doctor_warns_while_the_dead_letters_are_half_full_and_afterwards() {
-    let fixture = Fixture::unpack(&fixture_dir("4f4417c"));
-    let mut cluster = fixture.prepare_cluster();
-    std::fs::rename(fixture.dir().join("node"), &cluster.nodes[0].dir).unwrap();
-    cluster.start_node(0);
-    let (node, cli) = (cluster.leader_http().await, Cli::new(&current_bin(), &cluster, fixture.dir()));
-    let letters = node.get("/cluster").await.body["deadLetters"].as_u64().unwrap();
-    assert!(!cli.text(&["doctor"]).await.contains("notices_dropped"));
-    for (limit, warning) in [(2 * letters, "have no space"), (4 * letters, "may have been dropped")] {
-        put(&node, "/config", json!({"maxDeadLetters": limit})).await.expect(200);
-        let text = cli.text(&["doctor"]).await;
-        assert!(text.contains(warning), "{text}");
     }
 }
 

@@ -68,10 +68,19 @@ fn appended_lines_do_not_change_the_text_of_earlier_ones() {
 }
 
 #[test]
-fn another_script_is_guessed_and_decoded_before_it_is_split() {
+fn another_script_is_decoded_before_it_is_split() {
     assert_eq!(rows(encode(WINDOWS_1251, "a,b\nМосква,Молоко\n")), ["2:Москва|Молоко"]);
     // The second byte of ポ is that of the separator.
-    assert_eq!(rows(encode(SHIFT_JIS, "a|b\n東京のお店|ポテト\n")), ["2:東京のお店|ポテト"]);
+    let records = with_encoding(&encode(SHIFT_JIS, "a|b\n東京のお店|ポテト\n"), SHIFT_JIS);
+    assert_eq!((records.len(), records[0].problem().is_none()), (1, true));
+    assert_eq!(records[0].text(), "東京のお店|ポテト");
+}
+
+#[test]
+fn a_guess_of_an_east_asian_encoding_is_refused() {
+    let spanish = encode(WINDOWS_1252, "a;b\r\nA1;Cuaderno 1ºA y 2ºB;3\r\nPIÑA;Piña\r\n");
+    assert_refused(spanish, "pass --encoding windows-1252 for Western text, or --encoding Big5");
+    assert_refused(encode(SHIFT_JIS, "a|b\n東京のお店|ポテト\n"), "--encoding Shift_JIS");
 }
 
 #[test]
