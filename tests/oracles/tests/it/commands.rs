@@ -98,7 +98,6 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
                 }
             }
         }
-        if seed % 300 == 0 {}
         // The leader logs a count with either field as a `Command::Fact`.
         if never_drawn(&seen) == ["Count.as_of", "Count.event"] {
             return;
