@@ -6,7 +6,7 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8};
+use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8, WINDOWS_1252};
 
 use super::container::peek;
 
@@ -79,8 +79,8 @@ impl Text {
                 self.input.by_ref().take(SAMPLE_BYTES as u64).read_until(b'\n', &mut sample)?;
                 detector.feed(&sample, sample.len() < SAMPLE_BYTES);
                 let guess = detector.guess(Some(WESTERN_DOMAIN), Utf8Detection::Allow);
-                // Western text such as `1ºA y 2ºB` is valid in those encodings too, and they would swallow the letters of ids.
-                if guess != UTF_8 && !guess.is_single_byte() {
+                // Any other guess is often wrong, and would change ids: `1ºA y 2ºB` passes for Big5, and `¡¡OFERTA!! 2€` for IBM866.
+                if guess != UTF_8 && guess != WINDOWS_1252 {
                     return Err(io::Error::other(format!(
                         "the file's encoding is unclear: pass --encoding windows-1252 for Western text, or --encoding {}",
                         guess.name()

@@ -69,7 +69,6 @@ fn appended_lines_do_not_change_the_text_of_earlier_ones() {
 
 #[test]
 fn another_script_is_decoded_before_it_is_split() {
-    assert_eq!(rows(encode(WINDOWS_1251, "a,b\nМосква,Молоко\n")), ["2:Москва|Молоко"]);
     // The second byte of ポ is that of the separator.
     let records = with_encoding(&encode(SHIFT_JIS, "a|b\n東京のお店|ポテト\n"), SHIFT_JIS);
     assert_eq!((records.len(), records[0].problem().is_none()), (1, true));
@@ -77,9 +76,11 @@ fn another_script_is_decoded_before_it_is_split() {
 }
 
 #[test]
-fn a_guess_of_an_east_asian_encoding_is_refused() {
+fn a_guess_other_than_utf8_or_windows_1252_is_refused() {
     let spanish = encode(WINDOWS_1252, "a;b\r\nA1;Cuaderno 1ºA y 2ºB;3\r\nPIÑA;Piña\r\n");
     assert_refused(spanish, "pass --encoding windows-1252 for Western text, or --encoding Big5");
+    assert_refused(encode(WINDOWS_1252, "a;b\r\nO2;Pack 2€/ud ¡¡OFERTA!!;5\r\n"), "--encoding windows-1252");
+    assert_refused(encode(WINDOWS_1251, "a,b\nМосква,Молоко\n"), "--encoding windows-1251");
     assert_refused(encode(SHIFT_JIS, "a|b\n東京のお店|ポテト\n"), "--encoding Shift_JIS");
 }
 
