@@ -177,7 +177,9 @@ impl<'a> Planner<'a> {
         let is_empty = estimate.chance_of_silence() < 0.5 && estimate.chance_of_empty_shelf() > 0.5;
         let doubtful = if is_empty { estimate.doubtful_units() as f64 } else { 0.0 };
         let units = on_shelf - stock.minimum as f64 + stock.incoming as f64;
-        let is_short = units < per_calendar_day * cover.minimum_days;
+        // An order may end that far below its target, and the next plan must not top it up by one.
+        let tolerance = if units > 0.0 { TOLERANCE_UNITS } else { 0.0 };
+        let is_short = units + tolerance < per_calendar_day * cover.minimum_days;
         let for_sales = if is_short {
             (per_calendar_day * cover.target_days - units - TOLERANCE_UNITS).ceil().max(1.0) as u64
         } else {

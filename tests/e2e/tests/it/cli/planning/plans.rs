@@ -203,6 +203,7 @@ async fn concurrent_plans_request_once_and_a_later_one_tops_them_up() {
         let accept = format!("plan replenishment --min-cover {days}d --cover {days}d --request-transfers");
         tokio::join!(shell.json(&accept), shell.json(&accept));
         assert_eq!(shell.json("sku get S2/FAST").await["reserved"], total);
+        assert_eq!(shell.json(&accept).await["transfers"], 0);
     }
 }
 
