@@ -101,7 +101,7 @@ pub use types::values::api_key::{
     SecretHashError,
 };
 pub use types::values::caps::Caps;
-pub use types::values::config::{Config, ConfigChange, Retention, Setting};
+pub use types::values::config::{Config, ConfigChange, Retention, Setting, USUAL_TTL_MS};
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
     Actor, Code, CounterId, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,

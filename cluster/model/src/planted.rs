@@ -79,6 +79,12 @@ pub enum Bug {
     PaidForGoodsThatAreGone,
     /// Planted bug: carts and unpaid orders count against a payment on an oversold row, so it is refunded while its goods are there.
     RefundedForGoodsThatAreThere,
+    /// Planted bug: an authorization commits an order although a till has sold its goods, so its capture is kept.
+    AuthorizedForGoodsThatAreGone,
+    /// Planted bug: an order stays paid although its payment is revoked, so its goods are handed over.
+    RevokedOrderStaysPaid,
+    /// Planted bug: a capture for less than was authorized leaves the refunds at their amounts.
+    RefundsExceedCapture,
 }
 
 impl Bug {

@@ -187,4 +187,20 @@ rules! {
     edits_explained: 10,
     /// A receipt that may have been booked twice raises no notice, whatever the setting says.
     receipts_not_guessed: 11,
+    /// A hold has a default deadline, a request can ask for none, and a deposit removes one that came from a default.
+    default_deadlines: 11,
+    /// A checkout without an order id returns the order that its cart has become.
+    checkouts_repeat: 11,
+    /// A payment for an order that has grown, and an edit of one that has changed, must say which state they saw.
+    stale_requests_refused: 11,
+    /// A commit reserves the goods of an expired order again.
+    commits_reacquire: 11,
+    /// The lines in a closed store are short.
+    closed_stores_are_short: 11,
+    /// Incoming units cover only the holds that accepted them.
+    incoming_needs_consent: 11,
+    /// A launch exempts exactly the units that are older or forced, binds late confirms by their role, and survives a merge.
+    launch_units_tracked: 11,
+    /// Due refunds shrink to fit what was paid, can be withdrawn, and have keys of at most 64 characters.
+    refunds_follow_provider: 11,
 }

@@ -156,6 +156,8 @@ impl Promises {
             }
         };
         if !is_committed || event.status == OrderStatus::Placed {
+            // An order whose payment was revoked is unpaid again, and nothing is promised to it.
+            self.orders.remove(&event.order);
             return;
         }
         if changes.values().any(|change| change.is_merge) {

@@ -23,7 +23,7 @@ pub fn first_orders(inventory: &Inventory) -> Vec<OrderId> {
     let mut query = OrderQuery::default();
     query.selection = OrderSelection::RefundDue;
     let listed = inventory.candidate_orders(&query, ListStart::After(0), MAX_TIMED_ORDERS);
-    listed.into_iter().map(|(_, order)| order).collect()
+    listed.into_iter().map(|(_, order)| order).filter(|&order| inventory.has_refund_to_pay(order)).collect()
 }
 
 impl DueRefunds {

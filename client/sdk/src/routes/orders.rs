@@ -18,10 +18,11 @@ use crate::{Client, Error};
 /// # Errors
 /// Every method returns an [`Error`] on failure.
 impl Client {
-    /// Places an order, from lines or from a cart. Generates the order ID, and the ID of a new hold, if the body lacks them.
+    /// Places an order, from lines or from a cart. Generates the IDs of an order from lines and of its hold, if the body lacks them.
+    /// A second checkout of one cart returns the same order.
     pub async fn check_out(&self, mut body: NewOrder) -> Result<Order, Error> {
-        body.order_id.get_or_insert_with(new_order_id);
         if body.from_hold_id.is_none() {
+            body.order_id.get_or_insert_with(new_order_id);
             body.hold_id.get_or_insert_with(new_hold_id);
         }
         let command = body.clone().into_command().ok();
@@ -47,7 +48,7 @@ impl Client {
         self.execute(at(OrderRoute::ReplaceLines, &[&order]), &body, command).await
     }
 
-    /// Records the result of a payment. If the body names a hold that the order no longer has, the payment sells nothing and is
+    /// Passes on a payment provider's report. If the body names a hold that the order no longer has, the payment sells nothing and is
     /// due for a refund. A `partial` payment sells nothing either, and is due for a refund only if the order ends unpaid.
     pub async fn report_payment(&self, order: OrderId, body: &ReportPayment) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
@@ -133,13 +134,13 @@ impl Client {
         self.execute(at(RefundRoute::Release, &[&order]), body, command).await
     }
 
-    /// Decides that a held refund is not owed.
+    /// Withdraws a refund that is held or due, because it is not owed.
     pub async fn dismiss_refund(&self, order: OrderId, body: &RefundDismissal) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
         self.execute(at(RefundRoute::Dismiss, &[&order]), body, command).await
     }
 
-    /// Records that a refund has been paid, either of a whole payment or for cancelled units.
+    /// Records that a refund has been paid or has failed, either of a whole payment or for cancelled units.
     pub async fn report_refund(&self, order: OrderId, body: &ReportRefund) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
         self.execute(at(OrderRoute::Refund, &[&order]), body, command).await

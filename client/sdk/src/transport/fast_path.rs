@@ -24,7 +24,7 @@ const MAX_LINES: usize = 100;
 
 /// Whether `command` may be sent on the fast path.
 pub const fn takes(command: &Command) -> bool {
-    match command {
+    match command.plain() {
         Command::Reserve { lines, .. } => lines.len() <= MAX_LINES,
         Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
         _ => false,

@@ -4,6 +4,8 @@
 //! these three only inside `partOf`. A receiver that knows only whole payments therefore finds nothing to refund in it, whichever of
 //! the three it uses, and cannot return the whole payment for a part.
 //!
+//! A whole payment that is only authorized has `"captured": false`, and its receiver voids it. Any other refund waits for the capture.
+//!
 //! A refund that spans several payments is one message for each. Only the first lists the cancelled units.
 
 use std::fmt::Display;
@@ -40,6 +42,8 @@ impl Due {
         let mut body = ReportRefund::new();
         body.payment_id = self.refund.is_none().then(|| self.payment.clone());
         body.refund_id.clone_from(&self.refund);
+        // The refund may have failed or shrunk since it was sent.
+        body.refund_key = self.id().parse().ok();
         body
     }
 
@@ -91,7 +95,7 @@ fn reported_amount(refund: &Refund, response: &[u8]) -> Option<Amount> {
 pub fn due_refunds(order: &Order) -> Vec<Result<(Due, Value), String>> {
     let due = payment_state_name(PaymentState::RefundDue);
     let payments = order.payments.iter().filter(|payment| payment.status == due);
-    let parts = order.refunds.iter().filter(|refund| refund.status == due);
+    let parts = order.refunds.iter().filter(|refund| refund.status == due && refund.captured != Some(false));
     payments.map(|payment| whole(order, payment)).chain(parts.map(|refund| partial(order, refund))).collect()
 }
 
@@ -102,10 +106,13 @@ fn whole(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
         refund: None,
         key: payment.idempotency_key.clone(),
     };
-    let message = json!({
+    let mut message = json!({
         "orderId": order.order_id, "paymentId": payment.payment_id, "amountMinor": payment.amount_minor,
         "currency": payment.currency, "reference": order.reference,
     });
+    if let Some(captured) = payment.captured {
+        message["captured"] = captured.into();
+    }
     Ok((due, message))
 }
 
@@ -152,7 +159,10 @@ mod tests {
             {"paymentId": "p2", "status": "REFUND_DUE", "amountMinor": 5, "currency": "EUR"},
         ]);
         let [(due, message)] = due_of(&payments, &json!([])).try_into().unwrap();
-        assert_eq!((due.id(), json!(due.settlement())), ("p2", json!({"paymentId": "p2"})));
+        assert_eq!(
+            (due.id(), json!(due.settlement())),
+            ("p2", json!({"paymentId": "p2", "refundKey": "p2"}))
+        );
         let expected = json!({
             "orderId": ORDER, "paymentId": "p2", "amountMinor": 5, "currency": "EUR", "reference": "customer 7",
         });
@@ -166,8 +176,25 @@ mod tests {
             {"refundId": "R1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "idempotencyKey": "key-2"},
         ]);
         let [(whole, _), (part, _)] = due_of(&payments, &refunds).try_into().unwrap();
-        assert_eq!((whole.id(), json!(whole.settlement())), ("key-1", json!({"paymentId": "p2"})));
-        assert_eq!((part.id(), json!(part.settlement())), ("key-2", json!({"refundId": "R1"})));
+        assert_eq!(
+            (whole.id(), json!(whole.settlement())),
+            ("key-1", json!({"paymentId": "p2", "refundKey": "key-1"}))
+        );
+        assert_eq!(
+            (part.id(), json!(part.settlement())),
+            ("key-2", json!({"refundId": "R1", "refundKey": "key-2"}))
+        );
+    }
+
+    #[test]
+    fn an_authorization_is_announced_for_a_void_and_its_refunds_wait_for_the_capture() {
+        let payments = json!([
+            {"paymentId": "p1", "status": "AUTHORIZED", "captured": false},
+            {"paymentId": "p2", "status": "REFUND_DUE", "captured": false},
+        ]);
+        let refunds = json!([{"refundId": "r", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "captured": false}]);
+        let [(due, message)] = due_of(&payments, &refunds).try_into().unwrap();
+        assert_eq!((due.id(), &message["captured"]), ("p2", &json!(false)));
     }
 
     #[test]
@@ -180,7 +207,7 @@ mod tests {
             {"refundId": "r2", "paymentId": "p1", "status": "REFUND_DUE", "lines": lines, "seq": 9},
         ]);
         let [(due, message)] = due_of(&payments, &refunds).try_into().unwrap();
-        assert_eq!((due.id(), json!(due.settlement())), ("r2", json!({"refundId": "r2"})));
+        assert_eq!((due.id(), json!(due.settlement())), ("r2", json!({"refundId": "r2", "refundKey": "r2"})));
         let expected = json!({
             "refundId": "r2", "lines": lines, "amountMinor": null, "currency": null,
             "partOf": {"orderId": ORDER, "paymentId": "p1", "reference": "customer 7"},

@@ -35,6 +35,7 @@ pub fn crossed_retention_floor(setting: Setting, current: u64, value: u64) -> Op
         | Setting::MaxHoldLines
         | Setting::MaxTtlMs
         | Setting::DefaultOrderTtlMs
+        | Setting::DefaultHoldTtlMs
         | Setting::MaxOrderPayments
         | Setting::MaxSubscriptions
         | Setting::MaxDeadLetters

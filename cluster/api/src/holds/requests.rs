@@ -1,12 +1,13 @@
 //! Request bodies for holds, carts and blocks, and their conversion into commands.
 
 use holdfast_model::{
-    Command, HoldId, IfShort, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason, Reference, StoreId,
+    Command, CommandOptions, HoldId, IfShort, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason,
+    Reference, StoreId,
 };
 
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::{closed_requests, open_requests};
-use crate::wire::parameters::{dated, only_if, ttl_ms};
+use crate::wire::parameters::{dated, lifetime, only_if, ttl_ms};
 use crate::wire::time::Timestamp;
 
 closed_requests! {
@@ -14,7 +15,7 @@ closed_requests! {
     Reserve {
         /// The number of units to reserve.
         qty: Quantity,
-        /// The time to live in seconds. If absent, the hold never expires.
+        /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
@@ -67,10 +68,17 @@ open_requests! {
         /// The number of units to reserve.
         qty: Quantity,
         ;
-        /// The time to live in seconds. If absent, the hold never expires.
+        /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
+        /// With `false`, the hold has no deadline.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expires: Option<bool>,
+        /// The order service's time to live for a request that states none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        default_ttl_seconds: Option<u64>,
         /// The hold id. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
@@ -99,10 +107,17 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Vec<SourcedLineBody>,
         ;
-        /// The time to live in seconds. Without it, the hold never expires.
+        /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
+        /// With `false`, the hold has no deadline.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expires: Option<bool>,
+        /// The order service's time to live for a request that states none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        default_ttl_seconds: Option<u64>,
         /// The caller's id for the hold, which makes retries idempotent. Without it, one is generated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
@@ -159,7 +174,8 @@ open_requests! {
         /// Whether the sale may take blocked units.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
-        /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+        /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+        /// `occurredAt` or `force`, they are always sold.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
     }
@@ -182,7 +198,8 @@ open_requests! {
         /// Whether the sale may take blocked units.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
-        /// What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409.
+        /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+        /// `occurredAt` or `force`, they are always sold.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
     }
@@ -245,7 +262,7 @@ impl Release {
 }
 
 impl Reserve {
-    /// Creates the body for a hold of exactly `qty` units that never expires.
+    /// Creates the body for a hold of exactly `qty` units with the cluster's default deadline.
     #[must_use]
     pub const fn new(qty: Quantity) -> Self {
         Self { qty, ttl_seconds: None, hold_id: None, owner: None, allow_partial: false }
@@ -264,14 +281,14 @@ impl LineReservation {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If `acceptUntil` is not a time.
+    /// If `acceptUntil` is not a time, or `ttlSeconds` contradicts `expires`.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let Self { qty, ttl_seconds, hold_id, owner, allow_partial, accept_until, live_only, force } = self;
+        let Self { qty, allow_partial, owner, force, .. } = self;
         let line = [SourcedLineBody { force, ..SourcedLineBody::of_store(store.clone(), item.clone(), qty) }];
-        let options = reserving(&line, accept_until.as_deref(), live_only)?;
-        Ok(Reserve { qty, ttl_seconds, hold_id, owner, allow_partial }
-            .into_command(store, item)
-            .with_options(options))
+        let mut options = reserving(&line, self.accept_until.as_deref(), self.live_only)?;
+        let ttl_ms = lifetime(&mut options, self.ttl_seconds, self.expires, self.default_ttl_seconds)?;
+        let (hold, lines) = (or_generated(self.hold_id), vec![Line { store, item, qty }]);
+        Ok(Command::Reserve { hold, lines, ttl_ms, allow_partial, owner }.with_options(options))
     }
 }
 
@@ -279,10 +296,11 @@ impl NewSourcedHold {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If a line names both or neither of a store and a group, or `acceptUntil` is not a time.
+    /// If a line names both or neither of a store and a group, `acceptUntil` is not a time, or `ttlSeconds` contradicts `expires`.
     pub fn into_command(self) -> Result<Command, String> {
-        let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
-        let options = reserving(&self.lines, self.accept_until.as_deref(), self.live_only)?;
+        let mut options = reserving(&self.lines, self.accept_until.as_deref(), self.live_only)?;
+        let ttl_ms = lifetime(&mut options, self.ttl_seconds, self.expires, self.default_ttl_seconds)?;
+        let hold = or_generated(self.hold_id);
         let Self { allow_partial, owner, .. } = self;
         let command = match Lines::of(self.lines, self.allow_split)? {
             Lines::Fixed(lines) => Command::Reserve { hold, lines, ttl_ms, allow_partial, owner },
@@ -304,13 +322,20 @@ impl NewHoldLines {
     }
 }
 
+/// The options of a confirm. A command without `if_short` accepts short lines, so the default must be stated in it.
+fn confirming(occurred_at: Option<Timestamp>, force: bool, if_short: Option<IfShort>) -> CommandOptions {
+    let mut options = dated(occurred_at);
+    let default = (options.occurred_at.is_none() && !force).then_some(IfShort::Refuse);
+    options.force = force;
+    options.tagged.if_short = if_short.or(default).filter(|&it| it != IfShort::Accept);
+    options
+}
+
 impl HoldConfirmation {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
-        let mut options = dated(self.occurred_at);
-        options.force = self.force;
-        options.tagged.if_short = self.if_short.filter(|&it| it != IfShort::Accept);
+        let options = confirming(self.occurred_at, self.force, self.if_short);
         Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
             .with_options(options)
     }
@@ -320,9 +345,7 @@ impl LineConfirmation {
     /// Converts the body into its command. Without a `qty`, that command does not name the row.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let mut options = dated(self.occurred_at);
-        options.force = self.force;
-        options.tagged.if_short = self.if_short.filter(|&it| it != IfShort::Accept);
+        let options = confirming(self.occurred_at, self.force, self.if_short);
         let lines = self.qty.map(|qty| vec![Line { store, item, qty }]);
         Command::Confirm { hold: self.hold_id, lines, reacquire: self.reacquire }.with_options(options)
     }

@@ -50,7 +50,7 @@ open_requests! {
         if_version: Option<u64>,
     }
 
-    /// Makes a held refund due. Exactly one of `refundId` and `paymentId` is required.
+    /// Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required.
     RefundRelease {
         ;
         /// One of the order's `heldRefunds`.
@@ -71,13 +71,13 @@ open_requests! {
         if_version: Option<u64>,
     }
 
-    /// Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required.
+    /// Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required.
     RefundDismissal {
         ;
-        /// One of the order's `heldRefunds`.
+        /// One of the order's `heldRefunds` or `refunds`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund_id: Option<RefundId>,
-        /// A deposit that is held as a whole, and so has no `refundId`.
+        /// A payment that is held or due as a whole, and so has no `refundId`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         payment_id: Option<PaymentId>,
         /// If given, the request is refused unless this is still the order's `version`.
@@ -152,9 +152,6 @@ fn held_refund(refund: Option<RefundId>, payment: Option<PaymentId>) -> Result<O
     match (refund, payment) {
         (Some(refund), None) => Ok(Owed::Refund(refund)),
         (None, Some(payment)) => Ok(Owed::Payment(payment)),
-        _ => {
-            Err("name a held refund by its refundId alone, or by its paymentId if it has no refundId"
-                .to_owned())
-        }
+        _ => Err("name a refund by its refundId alone, or by its paymentId if it has no refundId".to_owned()),
     }
 }

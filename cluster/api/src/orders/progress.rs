@@ -23,6 +23,9 @@ open_requests! {
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_short: Option<IfShort>,
+        /// Whether an expired order reserves its stock again, if the stock is still there. It does by default.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reacquire: Option<bool>,
     }
 
     /// Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
@@ -111,6 +114,7 @@ impl CommitOrder {
     pub fn into_command(self, order: OrderId) -> Command {
         let mut options = only_if(CommandOptions::default(), self.if_hold_id, None);
         options.tagged.if_short = self.if_short;
+        options.tagged.no_reacquire = self.reacquire == Some(false);
         Command::Order { order, action: OrderAction::Commit }
             .with_options(at_version(options, self.if_version))
     }

@@ -11,7 +11,7 @@ use super::responses::fulfillment_name;
 use crate::holds::Extend;
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::open_requests;
-use crate::wire::parameters::{at_version, dated, only_if, ttl_ms};
+use crate::wire::parameters::{at_version, dated, lifetime, only_if};
 use crate::wire::time::Timestamp;
 
 open_requests! {
@@ -26,19 +26,27 @@ open_requests! {
         /// An open hold that becomes the order's hold without releasing its stock.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from_hold_id: Option<HoldId>,
-        /// `IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment.
+        /// `DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["IMMEDIATE", "DEFERRED", null])))]
         fulfillment: Option<String>,
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
-        /// How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-        /// A cart's deadline is never shortened.
+        /// How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+        /// `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
-        /// The caller's id for the order, which makes retries idempotent. Without it, one is generated.
+        /// With `false`, the order has no deadline.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expires: Option<bool>,
+        /// The order service's time to live for a request that states none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        default_ttl_seconds: Option<u64>,
+        /// The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+        /// the same cart returns the same order.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<OrderId>,
         /// The id of the order's new hold. Without it, one is generated.
@@ -112,31 +120,34 @@ open_requests! {
         /// Why the order was edited. It requires `editId`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// If given, the request is refused unless this is still the order's `version`.
+        /// If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
+        /// cancellation, a fulfillment or another edit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
     }
 
-    /// Reports the result of a payment attempt.
+    /// Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once.
     #[cfg_attr(feature = "openapi", schemars(rename = "PayOrder"))]
     ReportPayment {
         /// The payment provider's id for the payment.
         payment_id: PaymentId,
-        /// `SUCCEEDED` or `FAILED`.
-        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["SUCCEEDED", "FAILED"])))]
+        /// `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a
+        /// declined attempt. `REVOKED` says that an authorization or a success has brought no money after all.
+        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["PENDING", "AUTHORIZED", "SUCCEEDED", "FAILED", "REVOKED"])))]
         outcome: String,
         ;
-        /// The amount in the currency's minor units. It requires `currency`.
+        /// The amount in the currency's minor units of ISO 4217. It requires `currency`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         amount_minor: Option<u64>,
         /// The currency of the amount.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         currency: Option<Currency>,
-        /// Whether an expired order should reserve its stock again, if the stock is still there.
+        /// Whether an expired order reserves its stock again, if the stock is still there. It does by default.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reacquire: Option<bool>,
         /// The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+        /// So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
         /// Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
@@ -151,10 +162,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         expected_lines: Option<Vec<ExpectedLine>>,
-        /// Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-        /// amount.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        merge: bool,
+        /// With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one.
+        #[serde(default = "enabled", skip_serializing_if = "Clone::clone")]
+        merge: bool = true,
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -202,7 +212,7 @@ open_requests! {
         if_version: Option<u64>,
     }
 
-    /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
+    /// Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required.
     #[cfg_attr(feature = "openapi", schemars(rename = "RefundOrder"))]
     ReportRefund {
         ;
@@ -219,6 +229,13 @@ open_requests! {
         /// The currency of the amount.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         currency: Option<Currency>,
+        /// Whether the refund has failed at the payment provider. It is then due again, under a new key.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        failed: bool,
+        /// The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+        /// payout that of its current one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_key: Option<RefundId>,
         /// If given, the request is refused unless this is still the order's `version`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_version: Option<u64>,
@@ -307,7 +324,13 @@ impl NewOrder {
         Self { from_hold_id: Some(cart), ..Self::new() }
     }
 
-    /// The same order with deferred fulfillment.
+    /// The same order with immediate fulfillment, as at a till.
+    #[must_use]
+    pub fn immediate(self) -> Self {
+        Self { fulfillment: Some(fulfillment_name(FulfillmentMode::Immediate).to_owned()), ..self }
+    }
+
+    /// The same order with deferred fulfillment, which is the default.
     #[must_use]
     pub fn deferred(self) -> Self {
         Self { fulfillment: Some(fulfillment_name(FulfillmentMode::Deferred).to_owned()), ..self }
@@ -319,17 +342,18 @@ impl NewOrder {
     /// If the fields contradict each other, or `fulfillment` is unknown.
     pub fn into_command(self) -> Result<Command, String> {
         let fulfillment = match self.fulfillment.as_deref() {
-            None | Some("IMMEDIATE") => FulfillmentMode::Immediate,
-            Some("DEFERRED") => FulfillmentMode::Deferred,
+            Some("IMMEDIATE") => FulfillmentMode::Immediate,
+            None | Some("DEFERRED") => FulfillmentMode::Deferred,
             Some(other) => return Err(format!("fulfillment must be IMMEDIATE or DEFERRED, got {other:?}")),
         };
-        let order = self.order_id.unwrap_or(OrderId::from_uuid(Uuid::nil()));
-        let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let order = self.order_id.or(self.from_hold_id.map(HoldId::checkout_order));
+        let (order, hold) = (order.unwrap_or(OrderId::from_uuid(Uuid::nil())), or_generated(self.hold_id));
         let mut options = reserving(
             self.lines.as_deref().unwrap_or_default(),
             self.accept_until.as_deref(),
             self.live_only,
         )?;
+        let ttl_ms = lifetime(&mut options, self.ttl_seconds, self.expires, self.default_ttl_seconds)?;
         options.metadata = self.metadata.unwrap_or_default();
         options.tagged.if_short = self.if_short;
         options.tagged.expected_lines = sorted_basket(self.expected_lines)?;
@@ -404,6 +428,18 @@ impl ReportPayment {
         Self::new(payment_id, "SUCCEEDED".to_owned())
     }
 
+    /// Creates the body for a payment that is authorized, and has yet to be captured.
+    #[must_use]
+    pub fn authorized(payment_id: PaymentId) -> Self {
+        Self::new(payment_id, "AUTHORIZED".to_owned())
+    }
+
+    /// Creates the body for a payment that has brought no money after all.
+    #[must_use]
+    pub fn revoked(payment_id: PaymentId) -> Self {
+        Self::new(payment_id, "REVOKED".to_owned())
+    }
+
     /// Creates the body for a payment that failed.
     #[must_use]
     pub fn failed(payment_id: PaymentId) -> Self {
@@ -416,12 +452,19 @@ impl ReportPayment {
     /// If the outcome or the amount is invalid.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
         let outcome = match self.outcome.as_str() {
+            "PENDING" => PaymentOutcome::Pending,
+            "AUTHORIZED" => PaymentOutcome::Authorized,
             "SUCCEEDED" => PaymentOutcome::Succeeded,
             "FAILED" => PaymentOutcome::Failed,
-            other => return Err(format!("outcome must be SUCCEEDED or FAILED, got {other:?}")),
+            "REVOKED" => PaymentOutcome::Revoked,
+            other => {
+                return Err(format!(
+                    "outcome must be PENDING, AUTHORIZED, SUCCEEDED, FAILED or REVOKED, got {other:?}"
+                ));
+            }
         };
         let amount = amount_of(self.amount_minor, self.currency)?;
-        let (payment, reacquire) = (self.payment_id, self.reacquire.unwrap_or(false));
+        let (payment, reacquire) = (self.payment_id, self.reacquire.unwrap_or(true));
         let action = match self.hold_id {
             Some(hold) => OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },
             None => OrderAction::Pay { payment, outcome, amount, reacquire },
@@ -472,6 +515,9 @@ impl ReportRefund {
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
         let paid = amount_of(self.amount_minor, self.currency)?;
         let action = match (self.payment_id, self.refund_id) {
+            _ if self.failed && paid.is_some() => {
+                return Err("amountMinor cannot be combined with failed, because nothing was paid".to_owned());
+            }
             (Some(_), None) if paid.is_some() => {
                 return Err(
                     "amountMinor needs a refundId, because a payment is refunded as a whole".to_owned()
@@ -481,8 +527,10 @@ impl ReportRefund {
             (None, Some(refund)) => OrderAction::RefundLines { refund },
             _ => return Err("a refund must have either a paymentId or a refundId".to_owned()),
         };
-        Ok(Command::Order { order, action }
-            .with_tagged(|tagged| (tagged.if_version, tagged.refunded) = (self.if_version, paid)))
+        Ok(Command::Order { order, action }.with_tagged(|tagged| {
+            (tagged.if_version, tagged.refunded) = (self.if_version, paid);
+            (tagged.refund_failed, tagged.refund_key) = (self.failed, self.refund_key);
+        }))
     }
 }
 
@@ -520,6 +568,10 @@ impl NewReturn {
             .with_options(at_version(dated(self.occurred_at), self.if_version))
             .with_tagged(|tagged| tagged.reporter = self.reporter)
     }
+}
+
+const fn enabled() -> bool {
+    true
 }
 
 /// Sorts `expectedLines`, so that their order does not matter for a retry.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_model as model;
 use holdfast_model::{
     Amount, FulfillmentMode, Line, OrderEventKind, OrderProgress, OrderView, Owed, Payment as PaymentView,
-    StoreId, UtcMillis,
+    PaymentState, StoreId, UtcMillis,
 };
 use serde::{Deserialize, Serialize};
 
@@ -62,6 +62,10 @@ open_responses! {
         /// For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         max_amount_minor: Option<u64>,
+        /// False while its payment is only authorized. Do not send it then: capture that much less, or void the authorization.
+        /// Otherwise absent.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        captured: Option<bool>,
     }
 
     /// A refund that is not due until a person releases it.
@@ -174,7 +178,8 @@ open_responses! {
         /// A number that rises with every change of the order, for `ifVersion`. Absent on records from before release 0.4.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         version: Option<u64>,
-        /// The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there are none.
+        /// The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there
+        /// are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         withdrawn_refunds: Vec<Refund>,
         /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
@@ -186,14 +191,14 @@ open_responses! {
         /// True if a read has left out lines of stores that the caller has no access to, and otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         has_other_stores: bool,
-        /// True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent.
+        /// True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         payment_due: bool,
     }
 }
 
-impl From<&OrderView> for Order {
-    fn from(order: &OrderView) -> Self {
+impl<'a> From<&'a OrderView> for Order {
+    fn from(order: &'a OrderView) -> Self {
         let mut hold = Hold::from(&order.hold);
         let detail = order.detail.iter();
         let mut returned = BTreeMap::new();
@@ -229,7 +234,10 @@ impl From<&OrderView> for Order {
         };
         let causes = tagged.clone().flat_map(|tagged| &tagged.refund_causes);
         let causes: BTreeMap<_, _> = causes.map(|(payment, cause)| (payment, cause)).collect();
-        let payment = |payment: &PaymentView| Payment {
+        let uncaptured = |id| tagged.clone().any(|tagged| tagged.uncaptured.contains(id)).then_some(false);
+        let payment = |payment: &'a PaymentView| Payment {
+            status: payment_status(order, payment).to_owned(),
+            captured: uncaptured(&payment.id),
             idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
             partial: progress.deposits.contains(&payment.id),
             charged_back: progress.charged_back.contains(&payment.id),
@@ -244,7 +252,7 @@ impl From<&OrderView> for Order {
             weighed: units_of(&weights.remove(edit.edit_id.as_str()).unwrap_or_default()),
             ..edit
         });
-        let refund = |refund: &model::Refund| {
+        let refund = |refund: &'a model::Refund| {
             let mut caps = tagged.clone().flat_map(|tagged| &tagged.refund_caps);
             let cap = caps
                 .find(|(payment, _)| refund.amount.is_none() && *payment == refund.payment)
@@ -252,6 +260,7 @@ impl From<&OrderView> for Order {
             Refund {
                 idempotency_key: order.refund_key(&Owed::Refund(refund.id.clone())),
                 max_amount_minor: cap.map(Amount::minor_units),
+                captured: uncaptured(&refund.payment).filter(|_| refund.is_due()),
                 currency: refund.amount.or(cap).map(|amount| amount.currency().to_string()),
                 ..refund.into()
             }
@@ -327,7 +336,7 @@ impl From<&model::HeldRefund> for HeldRefund {
 pub struct Payment {
     /// The payment provider's id for the payment.
     pub payment_id: String,
-    /// `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`.
+    /// `FAILED`, `AUTHORIZED`, `ACCEPTED`, `REFUND_DUE`, `REFUNDED` or `REVOKED`.
     pub status: String,
     /// The amount in the currency's minor units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -349,6 +358,22 @@ pub struct Payment {
     /// from before release 0.6.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
+    /// False while it is only authorized. If it is `REFUND_DUE`, void it instead of refunding it. Otherwise absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub captured: Option<bool>,
+}
+
+/// The status of a payment of `order` in JSON.
+pub(crate) fn payment_status(order: &OrderView, payment: &PaymentView) -> &'static str {
+    match (order.detail.as_ref().map(|detail| &detail.tagged), payment.state) {
+        (Some(tagged), _) if tagged.revoked.contains(&payment.id) => "REVOKED",
+        (Some(tagged), PaymentState::Accepted | PaymentState::Failed)
+            if tagged.uncaptured.contains(&payment.id) =>
+        {
+            "AUTHORIZED"
+        }
+        (_, state) => payment_state_name(state),
+    }
 }
 
 impl From<&PaymentView> for Payment {
@@ -362,6 +387,7 @@ impl From<&PaymentView> for Payment {
             partial: false,
             charged_back: false,
             cause: None,
+            captured: None,
         }
     }
 }
@@ -384,6 +410,7 @@ impl From<&model::Refund> for Refund {
             seq: part.seq.0,
             idempotency_key: None,
             max_amount_minor: None,
+            captured: None,
         }
     }
 }
@@ -451,6 +478,9 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::Ready => "ORDER_READY",
         OrderEventKind::ChargedBack => "ORDER_CHARGED_BACK",
         OrderEventKind::RefundWithdrawn => "ORDER_REFUND_WITHDRAWN",
+        OrderEventKind::PaymentAuthorized => "ORDER_PAYMENT_AUTHORIZED",
+        OrderEventKind::PaymentRevoked => "ORDER_PAYMENT_REVOKED",
+        OrderEventKind::RefundFailed => "ORDER_REFUND_FAILED",
     }
 }
 

@@ -192,7 +192,7 @@ pub(crate) mod openapi {
                         Code::IdempotencyKeyRequired,
                     ]),
                 OrderRoute::Refund => document
-                    .operation(route, "refundOrder", "Record that a refund was paid")
+                    .operation(route, "refundOrder", "Record that a refund was paid, or has failed")
                     .takes::<ReportRefund>()
                     .changes()
                     .answers::<Order>(200, "The order.")
@@ -201,6 +201,7 @@ pub(crate) mod openapi {
                         Code::UnknownPayment,
                         Code::UnknownRefund,
                         Code::RefundNotDue,
+                        Code::OrderHistoryFull,
                         Code::RefundExists,
                         Code::RefundExceedsPayment,
                     ]),
@@ -261,7 +262,8 @@ pub(crate) mod openapi {
                     .may_take::<CommitOrder>()
                     .changes()
                     .answers::<Order>(200, "The order.")
-                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged, Code::InsufficientStock]),
+                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged, Code::InsufficientStock])
+                    .refuses(&[Code::StockBlocked, Code::ItemRetired, Code::UnknownItem]),
             };
             if !matches!(route, OrderRoute::Place | OrderRoute::List | OrderRoute::Get) {
                 operation.refuses(&[Code::VersionConflict]);
@@ -279,7 +281,7 @@ pub(crate) mod openapi {
                     .refuses(&[Code::UnknownRefund, Code::RefundExists])
                     .refuses(&[Code::RefundExceedsPayment, Code::OrderHistoryFull, Code::QuantityOutOfRange]),
                 RefundRoute::Dismiss => document
-                    .operation(route, "dismissRefund", "Decide that a held refund is not owed")
+                    .operation(route, "dismissRefund", "Withdraw a refund that is held or due")
                     .takes::<RefundDismissal>()
                     .refuses(&[Code::UnknownRefund, Code::RefundExists]),
                 RefundRoute::ReverseChargeback => document

@@ -188,13 +188,17 @@ impl From<&Refusal> for Problem {
                 let state = payment_state_name(*state);
                 Self::new(
                     Code::PaymentExists,
-                    format!("{payment} is {state}, or was reported with a different amount or `partial`"),
+                    format!("{payment} is {state}, or was reported with a different amount, currency or `partial`"),
                 )
                 .with("state", state)
             }
             Refusal::RefundNotDue { payment, state } => {
                 let state = payment_state_name(*state);
-                Self::new(Code::RefundNotDue, format!("{payment} is {state}")).with("state", state)
+                let detail = format!(
+                    "{payment} is {state}, so it is not refunded as a whole, and its refunds are not sent until it is captured: name a \
+                     refund by its refundId, or if it has \"captured\": false, capture less or void the payment and report that"
+                );
+                Self::new(Code::RefundNotDue, detail).with("state", state)
             }
             Refusal::TooManyPayments { limit } => {
                 Self::new(Code::TooManyPayments, format!("an order can record at most {limit} payments"))

@@ -1,5 +1,5 @@
-//! Explains a refusal whose cause is a stop-sale, a launch, a store's state, an unknown store, a changed basket or a transfer that is only
-//! requested.
+//! Explains a refusal whose cause is a stop-sale, a launch, a store's state, an unknown store, a changed basket, a revoked payment or a
+//! transfer that is only requested.
 //!
 //! These get the codes that released clients already handle, such as `insufficient_stock`. Only a launch's refusal has its cause in
 //! it, so the others are read from the state.
@@ -40,6 +40,17 @@ impl Problem {
             {
                 let detail = "the basket differs from expectedLines, so nothing was ordered; read it again and show the buyer its new price";
                 Self { detail: detail.to_owned(), ..self }.with("cause", "LINES_CHANGED")
+            }
+            Refusal::OrderConflict { order, state: OrderStatus::Placed | OrderStatus::Committed }
+                if inventory
+                    .order(*order)
+                    .and_then(|it| it.detail)
+                    .is_some_and(|it| it.tagged.lacks_payment) =>
+            {
+                self.caused_by(
+                    "PAYMENT_REVOKED",
+                    "a payment of it was revoked, so report another or commit it before its goods leave",
+                )
             }
             Refusal::UnknownItem { rows, .. } if inventory.config().retention.require_known_stores => {
                 match rows.iter().find(|row| !inventory.is_known_store(&row.store)) {

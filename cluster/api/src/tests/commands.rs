@@ -55,6 +55,7 @@ fn plain_bodies_give_the_commands_of_the_first_release() {
         })
     );
     (body["orderId"], body["reference"]) = (json!(id("O")), json!("web 7"));
+    body["fulfillment"] = json!("IMMEDIATE");
     assert_eq!(
         decode::<NewOrder>(&body).into_command(),
         of_order(OrderAction::Place {
@@ -70,7 +71,7 @@ fn plain_bodies_give_the_commands_of_the_first_release() {
         of_order(OrderAction::ReplaceLines { hold, lines: both })
     );
     assert_eq!(
-        value::<ReportPayment>(json!({"paymentId": "p", "outcome": "SUCCEEDED", "reacquire": true}))
+        value::<ReportPayment>(json!({"paymentId": "p", "outcome": "SUCCEEDED", "merge": false}))
             .into_command(order()),
         of_order(OrderAction::Pay {
             payment: value("p"),

@@ -1,12 +1,12 @@
 //! Macros that declare JSON bodies. New types are non-exhaustive, so that later releases can add fields.
 
 /// Declares request bodies, each with a constructor. The fields before `;` are the constructor's parameters, and the others
-/// start with their default. Unknown JSON members are rejected, so that a misspelt one is never ignored.
+/// start with their default, which `= value` can state. Unknown JSON members are rejected, so that a misspelt one is never ignored.
 macro_rules! open_requests {
     ($(
         $(#[$doc:meta])* $name:ident {
             $($(#[$required_doc:meta])* $required:ident: $required_type:ty,)* ;
-            $($(#[$optional_doc:meta])* $optional:ident: $optional_type:ty,)*
+            $($(#[$optional_doc:meta])* $optional:ident: $optional_type:ty $(= $default:expr)?,)*
         }
     )*) => {
         $(
@@ -25,10 +25,19 @@ macro_rules! open_requests {
                 #[must_use]
                 #[allow(clippy::new_without_default, reason = "every body is created in the same way")]
                 pub fn new($($required: $required_type),*) -> Self {
-                    Self { $($required,)* $($optional: Default::default(),)* }
+                    Self { $($required,)* $($optional: $crate::wire::macros::or_default!($($default)?),)* }
                 }
             }
         )*
+    };
+}
+
+macro_rules! or_default {
+    () => {
+        Default::default()
+    };
+    ($value:expr) => {
+        $value
     };
 }
 
@@ -78,4 +87,4 @@ macro_rules! closed_requests {
     };
 }
 
-pub(crate) use {closed_requests, closed_responses, open_requests, open_responses};
+pub(crate) use {closed_requests, closed_responses, open_requests, open_responses, or_default};

@@ -18,6 +18,25 @@ pub fn ttl_ms(seconds: Option<u64>) -> Option<u64> {
     seconds.map(|seconds| seconds.saturating_mul(1000))
 }
 
+/// The time to live of a new hold or order. Notes in `options` if it has none, or only a service's default.
+///
+/// # Errors
+/// If the request states a time to live, and also that it does not expire.
+pub(crate) fn lifetime(
+    options: &mut CommandOptions,
+    ttl_seconds: Option<u64>,
+    expires: Option<bool>,
+    default_ttl_seconds: Option<u64>,
+) -> Result<Option<u64>, String> {
+    options.tagged.no_deadline = expires == Some(false);
+    if options.tagged.no_deadline && ttl_seconds.is_some() {
+        return Err("ttlSeconds cannot be combined with expires: false".to_owned());
+    }
+    let default = default_ttl_seconds.filter(|_| ttl_seconds.is_none() && !options.tagged.no_deadline);
+    options.tagged.is_default_ttl = default.is_some();
+    Ok(ttl_ms(ttl_seconds.or(default)))
+}
+
 /// The options of a command whose goods moved at a stated time, if there is one.
 pub(crate) fn dated(occurred_at: Option<Timestamp>) -> CommandOptions {
     let mut options = CommandOptions::default();

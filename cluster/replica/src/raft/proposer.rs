@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use holdfast_model::{
     Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, LOWEST_SERVED_VERSION,
-    MAX_CLOCK_STEP_MS, Refusal, Reply, Request, Setting, codec,
+    MAX_CLOCK_STEP_MS, Refusal, Reply, Request, Setting, USUAL_TTL_MS, codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -67,6 +67,12 @@ const MAX_YIELDS: usize = 3;
 /// overrides the state machine's default, which can never change because members that replay an old log start from that default. A
 /// limit this low adds little to an entry's latency. A million expiries take longer as a result, but that loses no sales.
 const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
+
+/// The deadlines of a new cluster. An upgraded one keeps its own, because its callers may count on holds that never expire.
+const FIRST_DEADLINES: [ConfigChange; 2] = [
+    ConfigChange { setting: Setting::DefaultOrderTtlMs, value: USUAL_TTL_MS },
+    ConfigChange { setting: Setting::DefaultHoldTtlMs, value: USUAL_TTL_MS },
+];
 
 /// The task that batches queued commands into log entries.
 pub struct Proposer<H: Host> {
@@ -194,6 +200,8 @@ impl<H: Host> Proposer<H> {
             // A member that does not respond is assumed to run this release, so that a crash does not leave a new cluster on old rules.
             let version = self.supported_versions().await.lowest().filter(|it| *it >= LOWEST_SERVED_VERSION);
             commands.extend(version.map(|to| Command::RaiseModelVersion { to }));
+            let deadlines = Command::Configure { changes: FIRST_DEADLINES.to_vec() };
+            commands.extend((version >= Some(deadlines.model_version())).then_some(deadlines));
             if !self.write_own(commands).await {
                 return false;
             }

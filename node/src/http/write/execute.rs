@@ -15,7 +15,8 @@ use super::withheld::Withheld;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{Command, Target};
 
-use super::{admission, preorder_advice};
+use super::admission;
+use super::advice::Advice;
 use crate::auth::{Audited, Principal, restrict_replies};
 use crate::http::App;
 use crate::http::reply::{RefusalContext, of_reply_with};
@@ -28,10 +29,11 @@ pub async fn execute(
     created: bool,
 ) -> Response {
     let command = &submission.requests[0].command;
-    let (advice, record) = (preorder_advice::of(command), held_record(command));
+    let (advice, record) = (Advice::of(command), held_record(command));
     execute_all(app, buffered, submission, |submitted, ended| {
         let explain = |refusal: &_| {
-            preorder_advice::add(app, advice, refusal, with_stopped_kit(app, record, ended.problem(refusal)))
+            let problem = with_stopped_kit(app, record, ended.problem(refusal));
+            advice.into_iter().fold(problem, |problem, advice| advice.add_to(app, refusal, problem))
         };
         of_reply_with(app, &submitted.replies[0], created, explain)
     })

@@ -17,6 +17,8 @@ pub struct Guards<'a> {
     pub only_row: Option<RowKey>,
     /// Whether the caller may undo only its own movements.
     pub own_only: bool,
+    /// Whether the caller lacks the stock role, which a sale needs to pass a launch.
+    pub within_launches: bool,
     /// The name in `Holdfast-Staff`.
     pub staff: Option<Description>,
 }
@@ -24,14 +26,15 @@ pub struct Guards<'a> {
 impl Guards<'_> {
     /// Adds the guards to `requests`.
     pub fn attach(&self, requests: &mut [Request]) {
-        if self.stores.is_none() && self.only_row.is_none() && !self.own_only && self.staff.is_none() {
-            return;
-        }
         for Request { command, .. } in requests {
             let own_only = self.own_only && command.undoes();
             if own_only || self.staff.is_some() {
                 *command = std::mem::replace(command, Command::Tick)
                     .with_tagged(|tagged| (tagged.own_only, tagged.staff) = (own_only, self.staff.clone()));
+            }
+            if self.within_launches && command.may_pass_launch() {
+                *command = std::mem::replace(command, Command::Tick)
+                    .with_tagged(|tagged| tagged.within_launches = true);
             }
             if let Some(stores) = self.stores {
                 command.restrict_to_stores(stores);

@@ -5,6 +5,7 @@
 
 mod admin;
 mod admission;
+mod advice;
 mod attempt;
 mod background;
 mod cost_dates;
@@ -15,7 +16,6 @@ mod extreme_values;
 mod guards;
 pub mod idempotency;
 mod leader;
-mod preorder_advice;
 mod proposal;
 mod request;
 mod retention_floor;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use axum::http::HeaderMap;
-use holdfast_model::{Description, Request};
+use holdfast_model::{Description, Request, Role};
 use holdfast_replica::{SubmitError, Submitted};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
@@ -52,10 +52,11 @@ impl<'a> Proposal<'a> {
         let caller = Principal::of(&buffered.parts);
         let own_only = caller.is_some_and(Caller::is_limited);
         let stores = caller.and_then(|caller| caller.stores.as_ref());
-        let (headers, guards) = (&buffered.parts.headers, Guards { stores, only_row, own_only, staff });
+        let within_launches = caller.is_some_and(|caller| !caller.roles.allow(Role::Stock));
+        let guards = Guards { stores, only_row, own_only, within_launches, staff };
         Self {
             app,
-            headers,
+            headers: &buffered.parts.headers,
             requests: Mutex::new(requests),
             aliases,
             guards,

@@ -125,7 +125,8 @@ fn setting_of(config: &mut Config, setting: Setting) -> &mut u64 {
         Setting::RecentHistoryBytes
         | Setting::LedgerRetentionMs
         | Setting::LedgerRetentionBytes
-        | Setting::DefaultOrderTtlMs => {
+        | Setting::DefaultOrderTtlMs
+        | Setting::DefaultHoldTtlMs => {
             unreachable!("the generator does not draw {setting:?}")
         }
     }

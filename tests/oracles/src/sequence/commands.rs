@@ -364,7 +364,8 @@ fn change(scale: Scale) -> impl Strategy<Value = ConfigChange> {
         Setting::RecentHistoryBytes
         | Setting::LedgerRetentionMs
         | Setting::LedgerRetentionBytes
-        | Setting::DefaultOrderTtlMs => {
+        | Setting::DefaultOrderTtlMs
+        | Setting::DefaultHoldTtlMs => {
             unreachable!("`Setting::ALL` lacks {setting:?}")
         }
     };

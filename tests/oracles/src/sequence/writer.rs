@@ -241,7 +241,7 @@ fn change(command: &mut Command, field: ChangedField) {
         (Command::Order { action: OrderAction::Pay { outcome, .. }, .. }, ChangedField::Flag) => {
             *outcome = match outcome {
                 PaymentOutcome::Succeeded => PaymentOutcome::Failed,
-                PaymentOutcome::Failed => PaymentOutcome::Succeeded,
+                _ => PaymentOutcome::Succeeded,
             };
         }
         (

@@ -3,7 +3,9 @@
 //! A request with an idempotency key gets no generated id. Its caller's retry would get another one, and so count as a different
 //! request under the same key.
 
-use holdfast_api::{LineReservation, NewOrder, NewOrderLines, NewSourcedHold, ReportPayment, RerouteOrder};
+use holdfast_api::{
+    CommitOrder, LineReservation, NewOrder, NewOrderLines, NewSourcedHold, ReportPayment, RerouteOrder,
+};
 use holdfast_sdk::model::{HoldId, OrderId};
 use uuid::Uuid;
 
@@ -14,14 +16,12 @@ pub type Defaults<B> = fn(&mut B, &Config, bool);
 
 pub const fn none<B>(_: &mut B, _: &Config, _: bool) {}
 
-/// An order always gets a deadline, because the buyer may never return. A deposit does not lift it, but a commit does.
+/// An order gets a deadline even if the cluster has no default, because the buyer may never return.
 pub fn order(body: &mut NewOrder, config: &Config, has_key: bool) {
-    body.ttl_seconds.get_or_insert(config.order_ttl_seconds);
-    if !has_key {
+    body.default_ttl_seconds = Some(config.order_ttl_seconds);
+    // An order from a cart keeps the cart's hold, and its id derives from that.
+    if body.from_hold_id.is_none() && !has_key {
         body.order_id.get_or_insert_with(|| OrderId::from_uuid(Uuid::now_v7()));
-    }
-    // An order from a cart keeps the cart's hold.
-    if body.from_hold_id.is_none() {
         identify(&mut body.hold_id, has_key);
     }
 }
@@ -38,15 +38,19 @@ pub fn payment(body: &mut ReportPayment, config: &Config, _: bool) {
     body.reacquire.get_or_insert(config.late_payments == LatePayments::Sell);
 }
 
-/// A hold always gets a deadline, because the buyer may abandon the cart.
+pub fn commit(body: &mut CommitOrder, config: &Config, _: bool) {
+    body.reacquire.get_or_insert(config.late_payments == LatePayments::Sell);
+}
+
+/// A hold gets a deadline even if the cluster has no default, because the buyer may abandon the cart.
 pub fn hold(body: &mut NewSourcedHold, config: &Config, has_key: bool) {
-    body.ttl_seconds.get_or_insert(config.hold_ttl_seconds);
+    body.default_ttl_seconds = Some(config.hold_ttl_seconds);
     identify(&mut body.hold_id, has_key);
 }
 
-/// A hold always gets a deadline, because the client may crash before it confirms.
+/// Likewise, because the client may crash before it confirms.
 pub fn row_hold(body: &mut LineReservation, config: &Config, has_key: bool) {
-    body.ttl_seconds.get_or_insert(config.hold_ttl_seconds);
+    body.default_ttl_seconds = Some(config.hold_ttl_seconds);
     identify(&mut body.hold_id, has_key);
 }
 

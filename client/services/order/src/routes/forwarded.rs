@@ -49,7 +49,9 @@ fn orders() -> Routes<App> {
         OrderRoute::Reroute => {
             write(route, defaults::reroute, |body: RerouteOrder, order| Some(body.into_command(order)))
         }
-        OrderRoute::Commit => write(route, none, |body: CommitOrder, order| Some(body.into_command(order))),
+        OrderRoute::Commit => {
+            write(route, defaults::commit, |body: CommitOrder, order| Some(body.into_command(order)))
+        }
     })
 }
 

@@ -61,10 +61,14 @@ impl Admission<'_> {
 
     /// Notes the rows to which a command may give supply: its `own_rows` unless it only takes units, and its `other_rows`.
     pub(super) fn note_restocking(&mut self, command: &Command, own_rows: u64, other_rows: u64) {
-        let default_ms = Some(self.inventory.config.retention.unpaid_order_ms).filter(|&ms| ms > 0);
+        let config = &self.inventory.config;
+        let [default_ms, hold_ms] = [config.retention.unpaid_order_ms, config.retention.hold_ms]
+            .map(|ms| (ms > 0).then(|| ms.min(config.max_ttl_ms)));
         let (freed, ttl_ms) = match command.plain() {
             Command::RecordSale { .. } => (0, None),
-            Command::Reserve { ttl_ms, .. } | Command::ReserveSourced { ttl_ms, .. } => (0, *ttl_ms),
+            Command::Reserve { ttl_ms, .. } | Command::ReserveSourced { ttl_ms, .. } => {
+                (0, ttl_ms.or(hold_ms))
+            }
             Command::Order { action: OrderAction::Place { ttl_ms, .. }, .. } => (0, ttl_ms.or(default_ms)),
             Command::Order { action: OrderAction::Checkout(checkout), .. } if command.cart().is_none() => {
                 (0, checkout.ttl_ms.or(default_ms))

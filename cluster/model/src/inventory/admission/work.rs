@@ -169,6 +169,10 @@ impl Admission<'_> {
                 OrderAction::Reroute { .. } => {
                     Access { changes: ready(size.stores), movements: 5, sets_lines: true, ..once }
                 }
+                OrderAction::Pay { outcome: crate::PaymentOutcome::Revoked, .. }
+                | OrderAction::PayForHold { outcome: crate::PaymentOutcome::Revoked, .. } => {
+                    Access { movements: 2, ..once }
+                }
                 OrderAction::Pay { .. }
                 | OrderAction::PayForHold { .. }
                 | OrderAction::Extend { .. }
@@ -370,8 +374,11 @@ impl Admission<'_> {
         let work = self.read_record(id, |hold, order| {
             let rerouting =
                 order.map_or(&command.options().rerouting, |order| &order.progress().rerouting).as_ref()?;
-            let is_short =
-                |line: &HoldLine| line.expired() > 0 || self.inventory.rows.get(line.row).available < 0;
+            let is_short = |line: &HoldLine| {
+                line.expired() > 0
+                    || self.inventory.rows.get(line.row).available < 0
+                    || self.inventory.is_in_closed_store(line.row)
+            };
             let (short, lines) = (hold.lines.iter().filter(is_short).count() as u64, hold.lines.len() as u64);
             let pairs = (short * (self.group_stores(&rerouting.group) + lines))
                 .min(self.inventory.caps().sourcing_pairs);
@@ -483,8 +490,10 @@ fn has_applied(order: &Order, action: &Action) -> bool {
 fn has_recorded(order: &Order, action: &OrderAction) -> bool {
     match action {
         OrderAction::Place { .. } | OrderAction::Checkout(_) => true,
-        OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. } => {
+        OrderAction::Pay { payment, outcome, .. } | OrderAction::PayForHold { payment, outcome, .. } => {
             order.payment(payment).is_some_and(|known| known.payment.state != crate::PaymentState::Failed)
+                && *outcome != crate::PaymentOutcome::Revoked
+                && !order.is_uncaptured(payment)
         }
         OrderAction::ReplaceLines { hold, .. }
         | OrderAction::ReplaceSourced { hold, .. }

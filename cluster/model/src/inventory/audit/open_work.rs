@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::xxh3_128_with_seed;
 
 use super::report::Violation;
-use crate::types::orders::held::{REFUND_DISMISSED, REFUND_HELD};
+use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_DISMISSED, REFUND_HELD};
 use crate::{
     Cause, HoldId, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderPart,
     OrderStatus, PaymentId, Record, RefundId, Seq,
@@ -101,7 +101,9 @@ impl OpenWork {
         let may_be_committed = self.committed.contains(&event.order) || self.first > Seq(1);
         let is_open = matches!(event.status, OrderStatus::Paid | OrderStatus::Committed);
         let is_possible = match event.kind {
-            OrderEventKind::Committed => event.status == OrderStatus::Committed && may_be_placed,
+            // An expired order can be committed, and so can one that is withheld.
+            OrderEventKind::Committed => event.status == OrderStatus::Committed && may_be_committed,
+            OrderEventKind::PaymentRevoked if is_placed => may_be_placed || may_be_committed,
             OrderEventKind::Picked | OrderEventKind::Ready => is_open && may_be_committed,
             OrderEventKind::Edited if is_placed => may_be_placed,
             OrderEventKind::Edited => is_open && may_be_committed,
@@ -113,6 +115,7 @@ impl OpenWork {
             }
             // A withdrawn refund becomes due again with its lines.
             OrderEventKind::LinesCancelled if self.was_withdrawn(event) => true,
+            OrderEventKind::LinesCancelled if is_placed => event.payment.is_some() && self.is_trimmed(),
             // Another reporter has booked the units.
             OrderEventKind::Fulfilled
                 if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
@@ -144,6 +147,9 @@ impl OpenWork {
             }
             OrderEventKind::Expired => event.status == OrderStatus::Expired && may_be_placed,
             OrderEventKind::PaymentFailed
+            | OrderEventKind::PaymentAuthorized
+            | OrderEventKind::PaymentRevoked
+            | OrderEventKind::RefundFailed
             | OrderEventKind::PartlyPaid
             | OrderEventKind::RefundDue
             | OrderEventKind::LinesRefunded
@@ -164,7 +170,8 @@ impl OpenWork {
         } else {
             self.placed.remove(&event.order);
         }
-        if !is_open && event.detail.is_some() {
+        if !is_open && (event.detail.is_some() || (is_placed && event.kind == OrderEventKind::PaymentRevoked))
+        {
             self.committed.remove(&event.order);
         }
         self.replay_refund(event)
@@ -189,7 +196,14 @@ impl OpenWork {
             (*order, payment.clone(), for_lines.clone().map(|(_, id)| id))
         };
         let is_possible = match (event.kind, due) {
-            (OrderEventKind::ChargedBack, Some(_)) => true,
+            (OrderEventKind::RefundFailed, Some(due)) => {
+                self.withdrawn.insert(owed(&due));
+                match &for_lines {
+                    Some(due) => _ = self.due_for_lines.remove(due) | self.never_due.remove(due),
+                    None => _ = self.due.remove(&due),
+                }
+                true
+            }
             (OrderEventKind::RefundWithdrawn, Some(due)) => {
                 let was_held = !self.withdrawn.insert(owed(&due));
                 let has_reason = |reason| event.reason.as_ref().is_some_and(|it| it.as_str() == reason);
@@ -199,6 +213,7 @@ impl OpenWork {
                 };
                 was_due
                     || has_reason(REFUND_HELD)
+                    || has_reason(REFUND_AWAITS_CAPTURE)
                     || (was_held && has_reason(REFUND_DISMISSED))
                     || self.first > Seq(1)
             }
@@ -224,9 +239,16 @@ impl OpenWork {
                 self.due.insert(due)
             }
             (OrderEventKind::Refunded, Some(due)) => self.due.remove(&due) || self.first > Seq(1),
-            (OrderEventKind::Paid | OrderEventKind::PartlyPaid | OrderEventKind::PaymentFailed, Some(_)) => {
-                true
-            }
+            (
+                OrderEventKind::Paid
+                | OrderEventKind::PartlyPaid
+                | OrderEventKind::PaymentFailed
+                | OrderEventKind::PaymentAuthorized
+                | OrderEventKind::PaymentRevoked
+                | OrderEventKind::Committed
+                | OrderEventKind::ChargedBack,
+                Some(_),
+            ) => true,
             (
                 OrderEventKind::Placed
                 | OrderEventKind::Committed

@@ -10,7 +10,7 @@ use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::keys::DerivedId;
 use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_numbers};
-use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, Owed, PaymentState, Seq, StoreId};
+use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, Owed, PaymentId, PaymentState, Seq, StoreId};
 
 impl Frozen {
     /// Checks each order against its hold and its payments, and that no hold belongs to a missing order.
@@ -49,7 +49,7 @@ impl Frozen {
             let Some(basket) = baskets.get(&id) else { continue };
             let held: u128 = hold.lines.iter().map(|line| u128::from(line.reserved + line.confirmed)).sum();
             if (basket.hold, &basket.owner) != (Some(hold.id), &hold.owner)
-                || basket.units.iter().any(|it| it.counted == 0 || u128::from(it.counted + it.exempt) > held)
+                || basket.units.iter().any(|it| it.counted > 0 && u128::from(it.counted + it.exempt) > held)
             {
                 audit.fault(3, || format!("hold {} does not match what it counts against launches", hold.id));
             }
@@ -147,7 +147,9 @@ impl Frozen {
                 .refunds()
                 .iter()
                 .filter(|refund| {
-                    !order.is_withdrawn(refund) && !order.is_suspended(&Owed::Refund(refund.id.clone()))
+                    !order.is_withdrawn(refund)
+                        && !order.is_suspended(&Owed::Refund(refund.id.clone()))
+                        && !order.is_uncaptured(&refund.payment)
                 })
                 .map(|refund| (order.id, refund))
         });
@@ -201,11 +203,19 @@ fn is_consistent(order: &Order) -> bool {
     let was_paid = order.extension.as_ref().is_some_and(|known| known.paid_at.is_some());
     #[cfg(feature = "planted-bugs")]
     let was_paid = was_paid && !crate::planted::is(crate::planted::Bug::AuditExpectsFinalRefund);
+    // A payment that was due as a whole has refunds of its own once it is split.
+    let is_split = |payment: &PaymentId| order.is_superseded(&Owed::Payment(payment.clone()));
     let must_be_paid = (was_paid && !order.refunds().is_empty())
         || order.status == OrderStatus::Paid
-        || order.refunds().iter().any(|refund| !is_of_deposit(&refund.payment))
+        || order.refunds().iter().any(|refund| !is_of_deposit(&refund.payment) && !is_split(&refund.payment))
         || progress.cancellations.iter().any(|known| known.was_paid);
+    let rare = &order.tagged.rare;
     let fits_status = match order.status {
+        OrderStatus::Placed | OrderStatus::Expired if !rare.revoked.is_empty() => paid == 0,
+        OrderStatus::Committed if !rare.revoked.is_empty() || paid > 0 => paid <= 1 && !order.is_captured(),
+        OrderStatus::Paid if order.is_deferred() => paid == 1 && order.is_captured(),
+        // Its history shows that it was paid, but that payment may be the one that was revoked.
+        _ if !rare.revoked.is_empty() => paid <= 1,
         OrderStatus::Fulfilled if !must_be_paid => {
             paid == 1 || (paid == 0 && progress.committed_at.is_some())
         }

@@ -241,15 +241,20 @@ impl Inventory {
                     OrderOp::Edit(ref edit) => self.edit_order(step, by, ix, edit, conditions),
                     OrderOp::Extend { ttl_ms } => self.extend_order(step, by, ix, ttl_ms),
                     OrderOp::Pay(ref report) => self.pay_order(step, by, ix, report),
-                    OrderOp::Commit { refuses_short } => {
-                        self.commit_order(step, by, ix, conditions, refuses_short)
+                    OrderOp::Commit { refuses_short, reacquire } => {
+                        self.commit_order(step, by, ix, conditions, refuses_short, reacquire)
                     }
                     OrderOp::Pick(request) => self.pick(step, by, ix, request, conditions),
                     OrderOp::Fulfil(request) => self.report_fulfillment(step, by, ix, request, conditions),
                     OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
                     OrderOp::Return(request) => self.report_return(step, by, ix, request, timing),
-                    OrderOp::PaymentRefunded(payment) => self.refund(step, by, ix, payment),
-                    OrderOp::RefundPaid(refund, amount) => self.refund_lines(step, by, ix, refund, amount),
+                    OrderOp::PaymentRefunded(payment, key) => {
+                        self.mark_payment_refunded(step, by, ix, payment, key)
+                    }
+                    OrderOp::RefundPaid(refund, amount, key) => {
+                        self.mark_refund_paid(step, by, ix, refund, amount, key)
+                    }
+                    OrderOp::RefundFailed(ref owed, key) => self.mark_refund_failed(step, by, ix, owed, key),
                 }
             }
             Op::Ship(shipment) => self.ship(step, by, shipment, timing),

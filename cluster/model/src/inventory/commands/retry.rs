@@ -8,7 +8,7 @@ use super::booking::success::{OutcomeRef, Success};
 use super::money::chargebacks::new_chargebacks;
 use super::money::held::after_release;
 use super::op::content::{Content, NewLines, Unrefunded, hash_of, refund_hash, stocktake_hash};
-use super::op::requests::{CancelRequest, PaymentReport};
+use super::op::requests::{CancelRequest, OrderRequest, PaymentReport};
 use super::op::subject::Subject;
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, TransferOp};
 use crate::inventory::state::Inventory;
@@ -23,7 +23,7 @@ use crate::inventory::tables::transfers::Transfer;
 use crate::types::commands::key::reversal_id;
 use crate::{
     Action, ApiKeyAction, EnrolmentAction, HoldKind, LetterAction, LetterStatus, Merge, OrderPart,
-    OrderStatus, Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq,
+    OrderStatus, Outcome, Owed, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq,
     StocktakeAction, StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
 };
 
@@ -64,6 +64,13 @@ impl Inventory {
             }
             (Op::Block(request), Subject::Hold(ix)) => (self.made_hold(ix, request), OutcomeRef::Hold(ix)),
             (Op::Hold(_, op), Subject::Hold(ix)) => (self.earlier_on_hold(ix, op), OutcomeRef::Hold(ix)),
+            (Op::Place(request), _) if let Some(ix) = self.order_of_cart(request, subject) => {
+                let order = self.orders.get(ix);
+                if !self.has_content(order.content, request) {
+                    self.check_expected_hold(order.id, request.checks.expected, self.hold_of(ix))?;
+                }
+                (by_state(true, order.made_seq), OutcomeRef::Order(ix))
+            }
             (Op::Place(request), Subject::Order(ix)) => {
                 let Order { id: order, status: state, content, made_seq, .. } = *self.orders.get(ix);
                 let exists = Refusal::OrderExists { order, state };
@@ -238,6 +245,15 @@ impl Inventory {
         })
     }
 
+    /// The order that a cart has become, if its checkout leaves the order's id open.
+    fn order_of_cart(&self, request: &OrderRequest<'_>, subject: Subject) -> Option<OrderSlot> {
+        let cart = request.hold.hold;
+        if !request.is_cart || request.id != cart.checkout_order() || !self.rules().checkouts_repeat {
+            return None;
+        }
+        subject.order().or_else(|| self.orders.find(self.holds.get(self.holds.find(cart)?).order?))
+    }
+
     fn made_hold(&self, ix: HoldSlot, request: &impl Content) -> Earlier {
         let hold = self.holds.get(ix);
         let exists = Refusal::HoldExists { hold: hold.id, state: hold.status() };
@@ -285,7 +301,9 @@ impl Inventory {
             OrderOp::Commit { .. } => {
                 let was_committed =
                     order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
-                by_state(was_committed || order.awaits_fulfillment(), order.status_seq)
+                let is_reached =
+                    if order.awaits_fulfillment() { order.is_cleared_to_leave() } else { was_committed };
+                by_state(is_reached, order.status_seq)
             }
             OrderOp::Cancel(request) => {
                 let is_same = new_chargebacks(order, request.charged_back)?.is_empty();
@@ -293,13 +311,30 @@ impl Inventory {
                 self.earlier_cancellation(order, request)?
                     .map_or(Ok(None), |seq| by_id(is_same, seq.0, order.conflict()))
             }
-            OrderOp::PaymentRefunded(id) => order
-                .payment(id)
-                .map_or(Ok(None), |known| by_state(known.payment.state == PaymentState::Refunded, known.seq)),
-            OrderOp::RefundPaid(id, amount) => Ok(order
-                .refund(id)
-                .filter(|known| amount.is_none() || *amount == known.amount)
-                .and_then(|known| known.refunded_seq)),
+            OrderOp::PaymentRefunded(id, key) => {
+                let Some(known) = order.payment(id) else { return Ok(None) };
+                let is_reached = order.is_revoked(id)
+                    || order
+                        .attempt_under(&Owed::Payment((*id).clone()), *key)?
+                        .is_some_and(|it| it.has_ended)
+                    || (known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none());
+                by_state(is_reached, known.seq)
+            }
+            OrderOp::RefundPaid(id, amount, key) => {
+                let Some(known) = order.refund(id) else { return Ok(None) };
+                match order.attempt_under(&Owed::Refund((*id).clone()), *key)? {
+                    Some(attempt) => by_state(attempt.has_ended, 0),
+                    None => Ok(known.refunded_seq.filter(|_| amount.is_none() || *amount == known.amount)),
+                }
+            }
+            OrderOp::RefundFailed(owed, key) => match owed {
+                _ if order.payment_of(owed).is_none() => Ok(None),
+                Owed::Payment(id) if order.is_revoked(id) => by_state(true, 0),
+                _ => by_state(
+                    order.failed_attempt(owed, *key)?.map_or(order.is_superseded(owed), |it| it.has_ended),
+                    0,
+                ),
+            },
             OrderOp::Extend { .. } | OrderOp::Pick(_) => Ok(None),
         }
     }
@@ -364,25 +399,46 @@ impl Inventory {
     }
 }
 
+/// A report is a retry unless it takes its payment further, or has a better amount. That of a success is better than that of an
+/// authorization, and a higher authorization is better than a lower one.
 fn earlier_payment(order: &Order, report: &PaymentReport<'_>) -> Earlier {
-    let Some(OrderPayment { payment, seq }) = order.payment(report.payment) else { return Ok(None) };
-    let is_same = match (payment.state, report.outcome) {
-        // A failed payment may succeed later.
-        (PaymentState::Failed, PaymentOutcome::Succeeded) => return Ok(None),
-        (_, PaymentOutcome::Failed) if report.merge => return Ok(Some(Seq(*seq))),
-        (state, PaymentOutcome::Failed) => state == PaymentState::Failed,
-        (_, PaymentOutcome::Succeeded) => {
-            order.progress().deposits.contains(&payment.id) == report.is_deposit
-        }
+    let Some(OrderPayment { payment, seq }) = order.payment(report.payment) else {
+        return by_state(report.outcome == PaymentOutcome::Pending, 0);
     };
-    let has_same_amount = match (payment.amount, report.amount) {
-        // The rule fills in the amount.
-        (None, Some(_)) if report.merge && is_same => return Ok(None),
-        (_, None) if report.merge => true,
-        (known, reported) => known == reported,
-    };
+    let rare = &order.tagged.rare;
+    let is_uncaptured = order.is_uncaptured(&payment.id);
+    let has_authorized_amount = is_uncaptured || rare.authorized_amounts.contains(&payment.id);
+    let has_failed = payment.state == PaymentState::Failed;
     let exists = Refusal::PaymentExists { payment: payment.id.clone(), state: payment.state };
-    by_id(is_same && has_same_amount, *seq, exists)
+    match report.outcome {
+        _ if order.is_revoked(&payment.id) => return by_state(true, *seq),
+        PaymentOutcome::Revoked => return Ok(None),
+        PaymentOutcome::Pending => return by_state(true, *seq),
+        PaymentOutcome::Failed => {
+            let is_same = has_failed && payment.amount == report.amount;
+            return by_id(report.merge || is_uncaptured || is_same, *seq, exists);
+        }
+        // A failed payment may succeed later.
+        PaymentOutcome::Authorized | PaymentOutcome::Succeeded if has_failed && !is_uncaptured => {
+            return Ok(None);
+        }
+        PaymentOutcome::Authorized | PaymentOutcome::Succeeded => {}
+    }
+    let is_deposit =
+        order.progress().deposits.contains(&payment.id) && !rare.former_finals.contains(&payment.id);
+    let has_other_currency =
+        payment.amount.zip(report.amount).is_some_and(|(known, new)| known.currency() != new.currency());
+    if is_deposit != report.is_deposit || has_other_currency {
+        return Err(exists);
+    }
+    match (report.outcome, payment.amount, report.amount) {
+        (PaymentOutcome::Authorized, known, new) => {
+            by_state(new <= known || (known.is_some() && !has_authorized_amount), *seq)
+        }
+        (_, _, new) if has_authorized_amount => by_state(!is_uncaptured && new.is_none(), *seq),
+        (_, None, Some(_)) if report.merge => Ok(None),
+        (_, known, new) => by_id(known == new || (new.is_none() && report.merge), *seq, exists),
+    }
 }
 
 fn earlier_on_transfer(transfer: &Transfer, op: TransferOp) -> Earlier {

@@ -15,6 +15,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::{CatalogEntry, EntryContent};
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::orders::{Order, OrderTags};
 use crate::inventory::tables::rows::{Row, RowNames};
 use crate::inventory::tables::slots::RowSlot;
@@ -118,6 +119,11 @@ impl LargeTables for TableSummary {
     fn complete_hold(&mut self, _: &mut Inventory, id: HoldId, kind: HoldKind) -> bool {
         add(&mut self.sums.holds, Hold::kind_digest(id, kind));
         self.holds.find(id.uuid()).map(|ix| self.holds.get_mut(ix).1.kind = kind).is_some()
+    }
+
+    fn set_hold_terms(&mut self, _: &mut Inventory, id: HoldId, terms: HoldTerms) -> bool {
+        add(&mut self.sums.holds, terms.digest(id));
+        self.holds.find(id.uuid()).is_some()
     }
 
     fn force_hold(&mut self, _: &mut Inventory, id: HoldId) -> bool {

@@ -8,6 +8,7 @@ use crate::inventory::tables::api_keys::{ApiKey, TaggedKey};
 use crate::inventory::tables::archive_tail::ArchiveMarks;
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::Sums;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::holds::{BlockReason, Hold};
 use crate::inventory::tables::monitors::{Monitor, TaggedMonitor};
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
@@ -94,6 +95,9 @@ pub(super) enum Chunk {
     OrderSubscriptions(Vec<SubscriptionId>),
     ReceiptNoticesOff,
     DroppedNotices((u64, UtcMillis)),
+    /// This and the following variant have the fields of model version 11.
+    HoldTerms(Vec<(HoldId, HoldTerms)>),
+    DefaultHoldTtl(u64),
 }
 
 #[derive(Serialize, Deserialize)]

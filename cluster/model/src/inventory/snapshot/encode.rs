@@ -6,6 +6,7 @@ use super::Frozen;
 use super::chunk::{Chunk, Counts, Header};
 use crate::inventory::tables::agreements::Agreement;
 use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
@@ -69,6 +70,7 @@ impl Frozen {
             self.version_7_chunks(),
             self.tagged_chunks(),
             self.version_10_chunks(),
+            self.version_11_chunks(),
         ])
         .map(|chunk| codec::encode(&chunk))
     }
@@ -162,6 +164,15 @@ impl Frozen {
                 (!self.config.retention.receipt_notices).then_some(Chunk::ReceiptNoticesOff).into_iter(),
             ),
             Box::new(self.clock.dropped_notices.map(Chunk::DroppedNotices).into_iter()),
+        ])
+    }
+
+    fn version_11_chunks(&self) -> Chunks<'_> {
+        let terms = self.holds().map(|hold| (hold.id, hold.terms));
+        let ttl_ms = Some(self.config.retention.hold_ms).filter(|&ms| ms > 0);
+        in_turn([
+            batches(terms.filter(|(_, terms)| *terms != HoldTerms::default()), size_of_val, Chunk::HoldTerms),
+            Box::new(ttl_ms.map(Chunk::DefaultHoldTtl).into_iter()),
         ])
     }
 

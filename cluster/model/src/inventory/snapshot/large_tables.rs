@@ -4,6 +4,7 @@ use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::EntryContent;
 use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::{Row, RowsBuilder};
 use crate::inventory::tables::slots::RowSlot;
@@ -22,6 +23,7 @@ pub(super) trait LargeTables {
     fn add_hold(&mut self, at: &mut Inventory, hold: Hold) -> bool;
     fn hold(&self, at: &Inventory, id: HoldId) -> Option<HoldLink>;
     fn complete_hold(&mut self, at: &mut Inventory, id: HoldId, kind: HoldKind) -> bool;
+    fn set_hold_terms(&mut self, at: &mut Inventory, id: HoldId, terms: HoldTerms) -> bool;
     fn force_hold(&mut self, at: &mut Inventory, id: HoldId) -> bool;
     fn add_transfer(&mut self, at: &mut Inventory, transfer: Transfer) -> bool;
     fn complete_transfer(
@@ -78,6 +80,10 @@ impl LargeTables for FullTables {
 
     fn complete_hold(&mut self, at: &mut Inventory, id: HoldId, kind: HoldKind) -> bool {
         at.holds.find(id).map(|ix| at.holds.change(ix, |hold| hold.kind = kind)).is_some()
+    }
+
+    fn set_hold_terms(&mut self, at: &mut Inventory, id: HoldId, terms: HoldTerms) -> bool {
+        at.holds.find(id).map(|ix| at.holds.change(ix, |hold| hold.terms = terms)).is_some()
     }
 
     fn force_hold(&mut self, at: &mut Inventory, id: HoldId) -> bool {

@@ -291,6 +291,13 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::ForcedHolds(holds) => holds.into_iter().try_for_each(|hold| {
                 check(self.tables.force_hold(&mut self.inventory, hold), "a forced hold")
             }),
+            Chunk::HoldTerms(holds) => holds.into_iter().try_for_each(|(hold, terms)| {
+                check(self.tables.set_hold_terms(&mut self.inventory, hold, terms), "a hold's terms")
+            }),
+            Chunk::DefaultHoldTtl(ttl_ms) => {
+                self.inventory.config.retention.hold_ms = ttl_ms;
+                Ok(())
+            }
             Chunk::OrderSubscriptions(ids) => ids.into_iter().try_for_each(|id| {
                 let subscriptions = &mut self.inventory.subscriptions;
                 let ix = subscriptions.find(id.uuid()).ok_or_else(|| invalid("a subscription to orders"))?;

@@ -47,14 +47,13 @@ impl Inventory {
     /// The number of owners that have counted units of an item's launch.
     #[must_use]
     pub fn launch_owners(&self, item: &ItemId) -> u64 {
-        self.launch(item).map_or(0, |launch| self.recent.launch_totals.owner_count(launch.id))
+        self.launch(item).map_or(0, |launch| self.recent.launch_totals.all_owner_count(launch))
     }
 
     /// The units of an item that count against an owner's limit.
     #[must_use]
     pub fn launch_units(&self, item: &ItemId, owner: &Owner) -> u64 {
-        let counted =
-            self.launch(item).map_or(0, |launch| self.recent.launch_totals.counted(launch.id, owner));
+        let counted = self.launch(item).map_or(0, |launch| self.recent.launch_totals.counted(launch, owner));
         counted.min(crate::MAX_TOTAL)
     }
 

@@ -293,6 +293,12 @@ impl Inventory {
             .min()
     }
 
+    /// Whether an order has a due refund that does not wait for a capture.
+    #[must_use]
+    pub fn has_refund_to_pay(&self, order: OrderId) -> bool {
+        self.orders.find(order).is_some_and(|ix| self.orders.get(ix).has_refund_to_pay())
+    }
+
     /// The number of orders with a held refund.
     #[must_use]
     pub fn held_refund_count(&self) -> u64 {
@@ -492,7 +498,12 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
         (true, None) => 0,
         state => digest::hash(DigestKind::Notices, &codec::encode(&state)),
     };
+    let hold_ttl = match config.retention.hold_ms {
+        0 => 0,
+        ttl_ms => digest::hash(DigestKind::DefaultHoldTtl, &codec::encode(&ttl_ms)),
+    };
     released
+        .wrapping_add(hold_ttl)
         .wrapping_add(digest::hash(DigestKind::Retention, &later))
         .wrapping_add(raise)
         .wrapping_add(notices)

@@ -38,7 +38,7 @@ impl Inventory {
     pub fn order_to_fulfil(&self, store: &StoreId, id: OrderId) -> Option<OrderView> {
         let order = self.orders.get(self.orders.find(id)?);
         let hold = self.holds.get(self.holds.find(order.hold)?);
-        (order.awaits_fulfillment() && self.reserves_in(store, hold)).then(|| self.order_view(order))
+        (order.is_cleared_to_leave() && self.reserves_in(store, hold)).then(|| self.order_view(order))
     }
 
     /// A hold, if it blocks units in `store`.

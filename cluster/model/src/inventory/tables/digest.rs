@@ -64,6 +64,8 @@ pub enum DigestKind {
     ForcedHold,
     OrderSubscription,
     Notices,
+    HoldTerms,
+    DefaultHoldTtl,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -1,7 +1,8 @@
 //! Which roles allow a command. A limited role allows only what is listed here, so a new command is closed to it.
 
 use crate::{
-    Command, FactKind, Properties, ReceiptKind, Role, RoleName, Roles, StocktakeAction, StoreEventKind,
+    Command, FactKind, OrderAction, Properties, ReceiptKind, Role, RoleName, Roles, StocktakeAction,
+    StoreEventKind,
 };
 
 impl Command {
@@ -19,6 +20,19 @@ impl Command {
             return Err(Role::Stock);
         }
         if allow(role) || other_role.is_some_and(allow) { Ok(()) } else { Err(role) }
+    }
+
+    /// Whether the command says that the goods of a hold or an order have left, so that no launch could refuse them.
+    #[must_use]
+    #[inline]
+    pub fn may_pass_launch(&self) -> bool {
+        let Self::Qualified(qualified) = self else { return false };
+        qualified.options.occurred_at.is_some()
+            && matches!(
+                qualified.command,
+                Self::Confirm { .. }
+                    | Self::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. }
+            )
     }
 
     /// Whether the command is a reversal or a void.

@@ -6,8 +6,8 @@ use crate::types::values::config::model_version_of;
 use crate::types::values::id_rules::is_ascii_id;
 use crate::{
     Actor, ApiKeyAction, Command, Direction, EnrolmentAction, FactKind, HoldId, ItemId, LetterAction, Line,
-    Occurred, OrderAction, OrderId, Origin, Role, SHOP_FLOOR_VERSION, Seq, StocktakeAction, StocktakeId,
-    StoreEventKind, StoreId, SubscriptionAction, SubscriptionId, TransferId,
+    Occurred, OrderAction, OrderId, Origin, PaymentOutcome, Role, SHOP_FLOOR_VERSION, Seq, StocktakeAction,
+    StocktakeId, StoreEventKind, StoreId, SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -191,6 +191,11 @@ impl Command {
                     OrderAction::ReplaceLines { hold, lines } => {
                         Properties::new(Sell, target, Grows, !hold.uuid().is_nil(), 1)
                             .with_lines(Some(lines.as_slice()))
+                    }
+                    OrderAction::Pay { outcome, .. } | OrderAction::PayForHold { outcome, .. }
+                        if !matches!(outcome, PaymentOutcome::Succeeded | PaymentOutcome::Failed) =>
+                    {
+                        Properties::new(Sell, target, Updates, true, 11)
                     }
                     OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => {
                         Properties::new(Sell, target, Updates, true, 1)

@@ -12,9 +12,9 @@ use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
     Action, AgentReport, Amount, Command, DeadLetterId, Description, ExpectedLine, HoldId, IfShort,
-    ItemDetails, LetterAction, LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, Reporter,
-    Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, SubscriptionAction, Target, Unit,
-    UtcMillis, codec,
+    ItemDetails, LetterAction, LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, RefundId,
+    Reporter, Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, SubscriptionAction, Target,
+    Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -125,7 +125,7 @@ tagged! {
         26 => pub undoable: bool,
         /// Whether a cancellation's refund waits for a person if its lines would have to be priced.
         27 => pub hold_refund: bool,
-        /// What a checkout, a commit, a payment or a confirm does about short lines. Only a confirm accepts them by default.
+        /// What a checkout, a commit, a payment or a confirm does about short lines. Without it, only a confirm accepts them.
         28 => pub if_short: Option<IfShort>,
         /// If not empty, the basket that a checkout or a payment was priced for. Sort it, so that its order does not matter for a retry.
         29 => pub expected_lines: Vec<ExpectedLine>,
@@ -139,13 +139,27 @@ tagged! {
         33 => pub receipt_notices: Option<bool>,
         /// Whether pages hide the book figures from those who count in a new stocktake.
         34 => pub blind: bool,
+        /// Whether a new hold or order has no deadline. Like the next four, it is ignored below model version 11.
+        35 => pub no_deadline: bool,
+        /// Whether the time to live of a new hold or order is a service's default, and not its caller's choice.
+        36 => pub is_default_ttl: bool,
+        /// Whether a commit leaves an expired order as it is.
+        37 => pub no_reacquire: bool,
+        /// The key under which a refund was paid or has failed.
+        38 => pub refund_key: Option<RefundId>,
+        /// A guard: the caller lacks the stock role, so a launch binds its request even if that says the goods have left.
+        39 => pub within_launches: bool,
+        /// Whether a refund has failed, instead of having been paid.
+        40 => pub refund_failed: bool,
     }
 }
 
 impl TaggedOptions {
     /// The model version that the options need, if any is set.
     pub(crate) const fn model_version(&self) -> u32 {
-        if self.if_short.is_some()
+        if self.refund_failed {
+            11
+        } else if self.if_short.is_some()
             || !self.expected_lines.is_empty()
             || self.merge
             || self.paid

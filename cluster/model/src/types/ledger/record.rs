@@ -40,7 +40,7 @@ pub enum OrderEventKind {
     /// An expired order was cancelled. The API shows it as [`Self::Cancelled`]. The audit needs the difference, because it does not
     /// track expired orders.
     CancelledAfterExpiry,
-    /// The order was committed without a payment.
+    /// The order was committed without a payment, or by the authorization that the event names.
     Committed,
     /// A deposit was accepted.
     PartlyPaid,
@@ -52,8 +52,14 @@ pub enum OrderEventKind {
     Ready,
     /// The buyer's bank has taken a payment back.
     ChargedBack,
-    /// A refund is no longer due, because its payment was charged back.
+    /// A refund must not be paid: it is held or dismissed, a smaller one takes its place, or its payment is gone.
     RefundWithdrawn,
+    /// A payment was authorized, and the order's status did not change.
+    PaymentAuthorized,
+    /// A payment has brought no money after all. The order's status tells whether it awaits payment again.
+    PaymentRevoked,
+    /// A refund has not reached the buyer. If it is still owed, the next event makes it due again.
+    RefundFailed,
 }
 
 impl OrderEventKind {
@@ -83,6 +89,9 @@ impl OrderEventKind {
             Self::Ready,
             Self::ChargedBack,
             Self::RefundWithdrawn,
+            Self::PaymentAuthorized,
+            Self::PaymentRevoked,
+            Self::RefundFailed,
         ])
     }
 }

@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
 use crate::{
-    Amount, Backorder, EditId, FulfillmentId, HeldRefund, HoldId, ItemId, Line, OrderProgress, Owner,
-    PaymentId, Reason, Reference, RefundCause, RefundId, Reported, ReturnId, Seq, SourcedLine, StoreId,
-    UtcMillis,
+    Amount, Backorder, EditId, FulfillmentId, HeldRefund, HoldId, ItemId, Line, OrderId, OrderProgress,
+    Owner, PaymentId, Reason, Reference, RefundCause, RefundId, Reported, ReturnId, Seq, SourcedLine,
+    StoreId, UtcMillis,
 };
 
 /// The maximum number of lines that an order records in its fulfillments. Its refunds and its returns each have the same limit.
@@ -33,8 +33,8 @@ pub struct Checkout {
     pub goods: Goods,
     /// When the goods leave the store's on-hand quantity.
     pub fulfillment: FulfillmentMode,
-    /// How long the buyer has to pay, in milliseconds of cluster time. With `None`, a new hold never expires and a cart keeps its
-    /// deadline.
+    /// How long the buyer has to pay, in milliseconds of cluster time. With `None`, a cart keeps its deadline, and any other
+    /// order gets the cluster's default.
     pub ttl_ms: Option<u64>,
     /// The caller's label for the order's owner. With `None`, a cart keeps its owner.
     pub owner: Option<Owner>,
@@ -135,6 +135,19 @@ pub enum Owed {
 pub struct RefundKey {
     pub(crate) of: Owed,
     pub(crate) hash: u128,
+}
+
+impl RefundKey {
+    /// The longest key that every payment provider accepts. It is Adyen's limit.
+    pub(crate) const MAX_CHARS: usize = 64;
+    /// The bits of a hash that fit into such a key beside the order's id.
+    pub(crate) const SHORT_BITS: u32 = 96;
+
+    /// The whole key. One from before model version 11 keeps all the bits of its hash.
+    pub(crate) fn text(&self, order: OrderId) -> String {
+        let digits = if self.hash >> Self::SHORT_BITS == 0 { 24 } else { 32 };
+        format!("{order}-{:0digits$x}", self.hash)
+    }
 }
 
 /// Units of a paid order that left their stores together.
@@ -254,5 +267,11 @@ tagged! {
         7 => pub refund_causes: Vec<(PaymentId, RefundCause)>,
         /// The lines that edits have weighed, each with its weight, from model version 10 on.
         8 => pub weights: Vec<(EditId, Line)>,
+        /// The payments that are authorized and not captured. One that has bought nothing yet is shown as failed.
+        9 => pub uncaptured: Vec<PaymentId>,
+        /// The payments that have brought no money after all. They are shown as failed.
+        10 => pub revoked: Vec<PaymentId>,
+        /// Whether a payment was revoked, and no other has paid for the order.
+        11 => pub lacks_payment: bool,
     }
 }

@@ -7,6 +7,9 @@ use crate::{Amount, Line, Owed, PaymentId};
 /// The reason on the order event that holds a refund. Unlike the withdrawal by a chargeback, it can concern one that was never due.
 pub(crate) const REFUND_HELD: &str = "held until a person releases it";
 
+/// The same for a refund of money that has not arrived yet.
+pub(crate) const REFUND_AWAITS_CAPTURE: &str = "held until its payment is captured";
+
 /// The reason on the order event that records the dismissal of a held refund.
 pub(crate) const REFUND_DISMISSED: &str = "dismissed";
 

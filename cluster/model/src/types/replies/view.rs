@@ -199,15 +199,16 @@ impl OrderView {
             || self.detail.iter().flat_map(|detail| &detail.refunds).any(Refund::is_due)
     }
 
-    /// Whether the order was committed without a payment, is still unpaid, and its buyer has some of its goods.
+    /// Whether the buyer has some of the order's goods, and no money has arrived for it.
     #[must_use]
     pub fn is_payment_due(&self) -> bool {
         let Some(detail) = &self.detail else { return false };
         let returned =
             detail.returns.iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
-        matches!(self.status, OrderStatus::Committed | OrderStatus::Fulfilled)
+        let is_committed = detail.progress.as_ref().is_some_and(|progress| progress.committed_at.is_some());
+        matches!(self.status, OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled)
             && detail.paid_at.is_none()
-            && detail.progress.as_ref().is_some_and(|progress| progress.committed_at.is_some())
+            && (is_committed || detail.tagged.lacks_payment)
             && self.hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
     }
 
@@ -215,7 +216,7 @@ impl OrderView {
     #[must_use]
     pub fn refund_key(&self, of: &Owed) -> Option<String> {
         let key = self.detail.as_ref()?.refund_keys.iter().find(|key| key.of == *of)?;
-        Some(format!("{}-{:032x}", self.order, key.hash))
+        Some(key.text(self.order))
     }
 
     /// The order's version, from model version 8 on.
@@ -257,6 +258,7 @@ impl OrderView {
         if self.hold.lines.is_empty() {
             (detail.tagged.withdrawn_payments, detail.tagged.refund_caps) = Default::default();
             detail.tagged.refund_causes.clear();
+            (detail.tagged.uncaptured, detail.tagged.revoked) = Default::default();
         }
         detail.refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         detail.returns.retain_mut(|back| {
@@ -369,7 +371,16 @@ impl TransferId {
     }
 }
 
+/// The same for the id of a cart's order.
+const CART_ORDER_MASK: u128 = 0x0000_0000_0000_0000_2c71_d40b_95ea_3f68;
+
 impl HoldId {
+    /// The id of the order that a cart becomes if its checkout names none. A second checkout is then a retry.
+    #[must_use]
+    pub fn checkout_order(self) -> OrderId {
+        OrderId::from_uuid(uuid::Uuid::from_u128(self.uuid().as_u128() ^ CART_ORDER_MASK))
+    }
+
     /// The request that the hold belongs to, if it belongs to any.
     #[must_use]
     pub fn as_request(self) -> TransferId {

@@ -19,6 +19,23 @@ tagged! {
         3 => pub(crate) id: u64,
         /// The last ledger record before the launch.
         4 => pub(crate) since: Seq,
+        /// The ids of the launches of merged items, whose counters it has taken over.
+        5 => pub(crate) merged: Vec<u64>,
+    }
+}
+
+impl Launch {
+    /// The ids under which its units are counted.
+    pub(crate) fn ids(&self) -> impl Iterator<Item = u64> + Clone {
+        [self.id].into_iter().chain(self.merged.iter().copied())
+    }
+
+    /// Takes over the counters of another launch, and whichever of its terms are stricter.
+    pub(crate) fn absorb(&mut self, other: &Self) {
+        self.starts_at = self.starts_at.max(other.starts_at);
+        self.limit_per_owner = self.limit_per_owner.into_iter().chain(other.limit_per_owner).min();
+        self.since = self.since.min(other.since);
+        self.merged.extend(other.ids());
     }
 }
 

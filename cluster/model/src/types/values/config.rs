@@ -8,6 +8,10 @@ const HOUR_MS: u64 = 60 * MINUTE_MS;
 const DAY_MS: u64 = 24 * HOUR_MS;
 const MIB: u64 = 1 << 20;
 
+/// A new cluster's time to live for holds and unpaid orders. It is long enough to pay by card, and frees an abandoned cart's goods
+/// within the same visit.
+pub const USUAL_TTL_MS: u64 = 15 * MINUTE_MS;
+
 /// A limit or window that [`crate::Command::Configure`] can change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Setting {
@@ -47,6 +51,8 @@ pub enum Setting {
     LedgerRetentionBytes,
     /// The time to pay for a new order that would otherwise never expire, in milliseconds and at most `maxTtlMs`, or 0 for no limit.
     DefaultOrderTtlMs,
+    /// The time to live of a new hold that states none, in milliseconds and at most `maxTtlMs`, or 0 for no limit.
+    DefaultHoldTtlMs,
 }
 
 /// A new value for one setting.
@@ -105,7 +111,10 @@ pub struct Retention {
     /// See [`Setting::DefaultOrderTtlMs`]. It is here because [`Config`] cannot gain a field, and a snapshot stores it apart.
     #[serde(skip)]
     pub unpaid_order_ms: u64,
-    /// Whether a command that names an unknown store is refused, instead of creating it. [`Setting`] cannot gain a variant, so
+    /// See [`Setting::DefaultHoldTtlMs`], which is stored in the same way.
+    #[serde(skip)]
+    pub hold_ms: u64,
+    /// Whether a command that names an unknown store is refused, instead of creating it.
     /// [`crate::TaggedOptions::require_known_stores`] changes it.
     #[serde(skip)]
     pub require_known_stores: bool,
@@ -126,6 +135,7 @@ impl Default for Retention {
             ledger_ms: 0,
             ledger_bytes: 0,
             unpaid_order_ms: 0,
+            hold_ms: 0,
             require_known_stores: false,
             receipt_notices: true,
         }
@@ -190,21 +200,18 @@ impl Setting {
             Self::LedgerRetentionMs,
             Self::LedgerRetentionBytes,
             Self::DefaultOrderTtlMs,
+            Self::DefaultHoldTtlMs,
         ])
     }
 
     /// The first model version that has this setting.
     #[must_use]
     pub const fn model_version(self) -> u32 {
-        if matches!(self, Self::DefaultOrderTtlMs) {
-            7
-        } else if matches!(
-            self,
-            Self::RecentHistoryBytes | Self::LedgerRetentionMs | Self::LedgerRetentionBytes
-        ) {
-            6
-        } else {
-            1
+        match self {
+            Self::DefaultHoldTtlMs => 11,
+            Self::DefaultOrderTtlMs => 7,
+            Self::RecentHistoryBytes | Self::LedgerRetentionMs | Self::LedgerRetentionBytes => 6,
+            _ => 1,
         }
     }
 
@@ -229,6 +236,7 @@ impl Setting {
             Self::LedgerRetentionMs => "ledgerRetentionMs",
             Self::LedgerRetentionBytes => "ledgerRetentionBytes",
             Self::DefaultOrderTtlMs => "defaultOrderTtlMs",
+            Self::DefaultHoldTtlMs => "defaultHoldTtlMs",
         }
     }
 
@@ -242,7 +250,7 @@ impl Setting {
             Self::ExpiriesPerEntry => (1, 1_000_000),
             Self::MaxHoldLines => (1, 10_000),
             Self::MaxTtlMs => (1000, 3650 * DAY_MS),
-            Self::DefaultOrderTtlMs => (0, 3650 * DAY_MS),
+            Self::DefaultOrderTtlMs | Self::DefaultHoldTtlMs => (0, 3650 * DAY_MS),
             Self::MaxOrderPayments => (1, 1000),
             Self::MaxSubscriptions | Self::MaxDeadLetters => (1, 1_000_000),
             Self::DeadLetterCapBytes => (1024, 64 * 1024 * MIB),
@@ -276,6 +284,7 @@ impl Config {
             Setting::LedgerRetentionMs => self.retention.ledger_ms,
             Setting::LedgerRetentionBytes => self.retention.ledger_bytes,
             Setting::DefaultOrderTtlMs => self.retention.unpaid_order_ms,
+            Setting::DefaultHoldTtlMs => self.retention.hold_ms,
         }
     }
 
@@ -304,6 +313,7 @@ impl Config {
             Setting::LedgerRetentionMs => &mut self.retention.ledger_ms,
             Setting::LedgerRetentionBytes => &mut self.retention.ledger_bytes,
             Setting::DefaultOrderTtlMs => &mut self.retention.unpaid_order_ms,
+            Setting::DefaultHoldTtlMs => &mut self.retention.hold_ms,
         };
         *place = value;
     }

@@ -41,12 +41,18 @@ pub enum PaymentOutcome {
     Succeeded,
     /// The payment failed. The buyer may try again.
     Failed,
+    /// The provider has not decided yet.
+    Pending,
+    /// The money is reserved on the buyer's account, and has yet to be captured.
+    Authorized,
+    /// An authorization or a success has brought no money after all. It is final.
+    Revoked,
 }
 
-/// The state of a recorded payment.
+/// The state of a recorded payment. [`crate::TaggedOrder`] says which payments are only authorized, and which were revoked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum PaymentState {
-    /// The payment failed.
+    /// The payment has bought nothing, and nothing is owed for it.
     Failed,
     /// The payment succeeded, and the goods were sold.
     Accepted,
@@ -97,6 +103,11 @@ impl Amount {
     #[must_use]
     pub const fn minor_units(self) -> u64 {
         self.minor_units
+    }
+
+    /// The amount less some minor units, or 0.
+    pub(crate) const fn less(self, minor_units: u64) -> Self {
+        Self { minor_units: self.minor_units.saturating_sub(minor_units), ..self }
     }
 
     /// The currency in which the amount is stated.

@@ -392,6 +392,9 @@ impl Show for OrderEvent {
             OrderEventKind::Ready => "ORDER_READY",
             OrderEventKind::ChargedBack => "ORDER_CHARGED_BACK",
             OrderEventKind::RefundWithdrawn => "ORDER_REFUND_WITHDRAWN",
+            OrderEventKind::PaymentAuthorized => "ORDER_PAYMENT_AUTHORIZED",
+            OrderEventKind::PaymentRevoked => "ORDER_PAYMENT_REVOKED",
+            OrderEventKind::RefundFailed => "ORDER_REFUND_FAILED",
         };
         let utc = self.at_utc.0.wrapping_sub_unsigned(self.at.0);
         let status = show_order_status(self.status);

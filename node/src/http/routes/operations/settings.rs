@@ -6,7 +6,7 @@ use holdfast_api::routes::SettingsRoute;
 use holdfast_api::{Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, ConfigChange, Seq, Setting};
+use holdfast_model::{Command, ConfigChange, Inventory, LOWEST_SERVED_VERSION, Seq, Setting};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -36,7 +36,11 @@ async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
         (None, None) => buffered.json()?,
         _ => serde_json::from_value(members.into()).map_err(|error| malformed(error.to_string()))?,
     };
-    let command = Command::Configure { changes: changes(&settings)? };
+    let mut changes = changes(&settings)?;
+    // A caller may send back all that it has read, which includes the settings of a version that the cluster does not have yet.
+    let version = app.replica().read(Inventory::model_version).max(LOWEST_SERVED_VERSION);
+    changes.retain(|change| change.value > 0 || change.setting.model_version() <= version);
+    let command = Command::Configure { changes };
     let command = command.with_tagged(|tagged| (tagged.require_known_stores, tagged.receipt_notices) = flags);
     let request = keyed(command, "config", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)

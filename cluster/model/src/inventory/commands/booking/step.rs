@@ -196,6 +196,8 @@ pub struct Attribution<'a> {
     pub deficit: u64,
     /// Whether the caller is restricted to [`Step::scope_of`].
     pub is_scoped: bool,
+    /// Whether a launch binds the request even if it says that its goods have left.
+    pub within_launches: bool,
 }
 
 /// A borrowed row key.
@@ -265,7 +267,10 @@ impl Inventory {
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
         self.holds.change(ix, |hold| {
             change(hold);
-            hold.is_forced &= hold.ended_by.is_none() && hold.kind == HoldKind::Reservation;
+            let is_open_reservation = hold.ended_by.is_none() && hold.kind == HoldKind::Reservation;
+            hold.is_forced &= is_open_reservation;
+            hold.terms.has_default_deadline &= is_open_reservation;
+            hold.terms.accepts_incoming &= hold.ended_by.is_none();
         });
         debug_assert_hold(self.holds.get(ix));
         let after = self.hold_digest(self.holds.get(ix));

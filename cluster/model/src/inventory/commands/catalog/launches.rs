@@ -33,7 +33,7 @@ impl Inventory {
         let mut entry = self.entry_to_mark(item)?;
         if let Some(launch) = entry.tagged.launch.take() {
             self.set_catalog_entry(&entry, false);
-            self.end_counters(launch.id);
+            launch.ids().for_each(|id| self.end_counters(id));
         }
         Ok(Success::applied(OutcomeRef::Ticked))
     }

@@ -77,6 +77,9 @@ impl Inventory {
         if new.short_lines_checked && !old.short_lines_checked {
             self.clock.version_10_after = self.clock.last_seq;
         }
+        if new.incoming_needs_consent && !old.incoming_needs_consent {
+            self.mark_older_preorders();
+        }
         Ok(Success::applied(Outcome::ModelVersion(to)))
     }
 }

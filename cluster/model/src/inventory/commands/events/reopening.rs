@@ -298,7 +298,7 @@ impl Inventory {
             let units =
                 booked.iter().map(|(one, _)| (one.row.slot(), one.original.delta.unsigned_abs())).collect();
             self.unconfirm(self.hold_of(ix), &units, seq, |line| &mut line.reserved);
-            order.status = if order.is_paid() { OrderStatus::Paid } else { OrderStatus::Committed };
+            order.status = if order.is_captured() { OrderStatus::Paid } else { OrderStatus::Committed };
             order.ended_at = None;
             let known = &mut order.detail.get_or_insert_default().fulfillments[part];
             known.content = REVERSED_CONTENT;

@@ -7,6 +7,9 @@
 //! One that frees units calls [`Inventory::return_allowance`]. Counted units go first: a cart that had 5 units before the launch and
 //! added 2 has its whole allowance back at 5.
 //!
+//! Units that are older than the launch, or forced, are *exempt*, even from the check of a late payment. A hold that is older than the
+//! launch and has no record has only such units. Any other basket keeps its record through an expiry, to tell them from the rest.
+//!
 //! A hold has a kit's components and not the kit. So a request's lines say how many kits it adds, and they are given back once the
 //! basket lacks the components for them.
 
@@ -137,16 +140,74 @@ impl Inventory {
                 }
             }
         }
-        // A hold from before a launch is exempt, so a late payment for an older order still gets its goods.
-        demands.retain(|demand| self.holds.get(ix).made_seq > demand.launch.since.0);
+        if !self.rules().launch_units_tracked {
+            demands.retain(|demand| !self.is_older(ix, &demand.launch));
+        }
+        let known = self.known_units(ix);
         let taken = map_of(parts.iter().map(|part| (part.row, part.qty)));
         for demand in &mut demands {
             let goods = demand.parts();
             let after = self.sets_in(ix, &goods, |line| line.confirmed + taken.get(&line.row).unwrap_or(&0));
-            demand.wanted = after - self.sets_in(ix, &goods, |line| line.confirmed);
+            let sold = self.sets_in(ix, &goods, |line| line.confirmed);
+            demand.wanted = after - sold;
+            demand.forced = match known.iter().find(|units| units.launch == demand.launch.id) {
+                // The plan takes a kit's exempt units from its record.
+                Some(_) if demand.kit.is_some() || !self.rules().launch_units_tracked => 0,
+                Some(units) => demand.wanted.min(units.exempt.saturating_sub(sold)),
+                None if self.is_older(ix, &demand.launch) => demand.wanted,
+                None => 0,
+            };
         }
         let excess = if have_left { Excess::Accept } else { Excess::Refuse };
         self.plan_demands(step, (Some(ix), None), &demands, &[], excess).map(Some)
+    }
+
+    /// The record for the hold that takes the place of `old`. It is newer than every launch, so the record must have its exempt units.
+    pub(in crate::inventory::commands) fn plan_exemptions(&self, old: HoldSlot) -> Option<LaunchPlan> {
+        if !self.catalog.has_launches() || !self.rules().launch_units_tracked {
+            return None;
+        }
+        let (hold, mut units) = (self.holds.get(old), self.known_units(old));
+        let loose = hold.lines.iter().map(|line| (self.final_item_of(line.row), None));
+        for (item, kit) in loose.chain(self.kits_of(hold).iter().map(|(kit, parts)| (kit, Some(parts)))) {
+            if let Some(launch) = self.launch(item).filter(|launch| self.is_older(old, launch))
+                && units.iter().all(|known| known.launch != launch.id)
+            {
+                let parts = kit.cloned().unwrap_or_else(|| [(item.clone(), Quantity::ONE)].into());
+                let exempt = self.sets_in(old, &parts, |line| line.granted - line.released);
+                units.push(LaunchUnits {
+                    launch: launch.id,
+                    item: Some(item.clone()),
+                    parts,
+                    counted: 0,
+                    exempt,
+                });
+            }
+        }
+        Some(LaunchPlan { old: None, units, changes_count: false, caps: Vec::new() })
+    }
+
+    fn is_older(&self, ix: HoldSlot, launch: &Launch) -> bool {
+        self.holds.get(ix).made_seq <= launch.since.0
+    }
+
+    /// The units in the record of a hold's basket. Those of launches that a merge has joined are one.
+    fn known_units(&self, ix: HoldSlot) -> Vec<LaunchUnits> {
+        let mut joined: Vec<LaunchUnits> = Vec::new();
+        for units in self.recent.launch_baskets().get(self.basket_id(ix)).into_iter().flat_map(|it| &it.units)
+        {
+            let current = units.item.as_ref().and_then(|item| self.launch(item));
+            let launch =
+                current.filter(|it| it.merged.contains(&units.launch)).map_or(units.launch, |it| it.id);
+            match joined.iter_mut().find(|other| other.launch == launch) {
+                Some(other) => {
+                    other.counted += units.counted;
+                    other.exempt += units.exempt;
+                }
+                None => joined.push(LaunchUnits { launch, ..units.clone() }),
+            }
+        }
+        joined
     }
 
     /// Checks the counted units of a cart against the limits of the `owner` that its checkout names, if that is another.
@@ -161,19 +222,20 @@ impl Inventory {
         }
         let id = self.basket_id(ix);
         let Some(basket) = self.recent.launch_baskets().get(id).cloned() else { return Ok(None) };
+        let known = self.known_units(ix);
         let first_line = self.holds.get(ix).reserved_lines().next();
         if let Some(owner) = owner.filter(|&owner| basket.owner.as_ref() != Some(owner))
             && let Some((row, _)) = first_line
         {
             let source = Source::Store(self.row_key(row).store);
-            for units in &basket.units {
+            for units in known.iter().filter(|units| units.counted > 0) {
                 let demand = units.item.as_ref().and_then(|item| self.new_demand(item, &source));
                 if let Some(demand) = demand.filter(|demand| demand.launch.id == units.launch) {
                     self.check_limit(step, &demand, Some(owner), units.counted).map_err(refused)?;
                 }
             }
         }
-        Ok(Some(LaunchPlan { old: Some(id), units: basket.units, changes_count: false, caps: Vec::new() }))
+        Ok(Some(LaunchPlan { old: Some(id), units: known, changes_count: false, caps: Vec::new() }))
     }
 
     fn new_demand(&self, item: &ItemId, source: &Source) -> Option<Demand> {
@@ -211,7 +273,7 @@ impl Inventory {
         let known = id.and_then(|id| self.recent.launch_baskets().get(id));
         // Without a limit nobody is refused, so counting has to stop somewhere.
         let has_room = known.is_some() || self.recent.count(Class::Launches) < MAX_LAUNCH_OWNERS;
-        let units = known.map_or_else(Vec::new, |basket| basket.units.clone());
+        let units = old.map_or_else(Vec::new, |old| self.known_units(old));
         let mut plan = LaunchPlan { old: id, units, changes_count: false, caps: Vec::new() };
         for demand in demands {
             let (launch, parts) = (demand.launch.id, demand.parts());
@@ -285,7 +347,7 @@ impl Inventory {
         owner: Option<&Owner>,
         added: u64,
     ) -> Result<(), UnsourcedLine> {
-        let (launch, Some(limit)) = (demand.launch.id, demand.launch.limit_per_owner) else { return Ok(()) };
+        let (launch, Some(limit)) = (&demand.launch, demand.launch.limit_per_owner) else { return Ok(()) };
         let owner = owner.ok_or_else(|| demand.refusal(LaunchCause::OwnerRequired, added, 0))?;
         let remaining =
             |state: &Self| limit.get().saturating_sub(state.recent.launch_totals.counted(launch, owner));
@@ -299,7 +361,7 @@ impl Inventory {
             }
         }
         let (totals, remaining) = (&self.recent.launch_totals, remaining(self));
-        if remaining == limit.get() && totals.owner_count(launch) >= MAX_LAUNCH_OWNERS {
+        if remaining == limit.get() && totals.owner_count(launch.id) >= MAX_LAUNCH_OWNERS {
             return Err(demand.refusal(LaunchCause::TooManyOwners, added, 0));
         }
         if added > remaining {
@@ -323,9 +385,9 @@ impl Inventory {
     #[inline]
     pub(in crate::inventory::commands) fn return_allowance(&mut self, ix: HoldSlot) {
         if !self.recent.launch_totals.is_empty()
-            && let Some(basket) = self.recent.launch_baskets().get(self.basket_id(ix))
+            && self.recent.launch_baskets().get(self.basket_id(ix)).is_some()
         {
-            self.store_units(ix, basket.units.clone());
+            self.store_units(ix, self.known_units(ix));
         }
     }
 
@@ -333,7 +395,7 @@ impl Inventory {
         units.retain_mut(|units| {
             let held = self.sets_in(ix, &units.parts, |line| line.reserved + line.confirmed);
             units.counted = units.counted.min(held.saturating_sub(units.exempt));
-            units.counted > 0
+            units.counted > 0 || self.keep_exempt_units(ix, units)
         });
         units.sort_unstable_by_key(|units| units.launch);
         let hold = self.holds.get(ix);
@@ -341,6 +403,18 @@ impl Inventory {
             self.basket_id(ix),
             LaunchBasket { hold: Some(hold.id), owner: hold.owner.clone(), units },
         );
+    }
+
+    /// Limits a record without counted units to what the hold can still reserve. Returns whether a late payment would need it.
+    fn keep_exempt_units(&self, ix: HoldSlot, units: &mut LaunchUnits) -> bool {
+        let launch = units.item.as_ref().and_then(|item| self.launch(item));
+        let Some(launch) = launch.filter(|it| it.id == units.launch && self.rules().launch_units_tracked)
+        else {
+            return false;
+        };
+        let kept = self.sets_in(ix, &units.parts, |line| line.granted - line.released);
+        units.exempt = units.exempt.min(kept);
+        units.exempt > 0 || (kept > 0 && self.is_older(ix, launch))
     }
 
     pub(in crate::inventory::commands) fn store_basket(&mut self, id: u128, basket: LaunchBasket) {
@@ -362,7 +436,7 @@ impl Inventory {
         parts.iter().map(sets).min().unwrap_or(0)
     }
 
-    pub(super) fn final_item_of(&self, row: RowSlot) -> &ItemId {
+    pub(in crate::inventory::commands) fn final_item_of(&self, row: RowSlot) -> &ItemId {
         self.final_id(self.items.text(self.rows.get(row).item))
     }
 

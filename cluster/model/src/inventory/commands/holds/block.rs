@@ -8,6 +8,7 @@ use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::{BlockRequest, Conditions, Part};
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::holds::{BlockReason, EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
@@ -101,6 +102,7 @@ impl Inventory {
             lines: units.iter().map(line).collect(),
             kind: HoldKind::Block,
             is_forced: false,
+            terms: HoldTerms::default(),
         })
     }
 

@@ -60,6 +60,7 @@ impl Inventory {
         self.change_hold(ix, |hold| {
             (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
             hold.is_forced = claims.iter().any(|claim| claim.is_forced);
+            hold.terms.accepts_incoming = claims.iter().any(|claim| claim.accepts_incoming);
         });
         self.count_units(ix, launches);
         debug_assert!(self.reserves_exactly(ix, &merged), "a cart reserves its new lines and no others");

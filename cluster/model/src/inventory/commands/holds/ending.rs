@@ -45,7 +45,8 @@ impl Inventory {
                 self.sell_parts(step, by, ix, lines, taking)
             }
             Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
-                let launches = self.plan_reacquisition(step, ix, lines, taking.timing.is_fact())?;
+                let have_left = taking.timing.is_fact() && !by.within_launches;
+                let launches = self.plan_reacquisition(step, ix, lines, have_left)?;
                 let success = self.reacquire(step, by, ix, lines, taking.timing)?;
                 self.count_units(ix, launches);
                 Ok(success)
@@ -112,45 +113,6 @@ impl Inventory {
             Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold }),
             None => Ok(()),
         }
-    }
-
-    /// Moves the deadline of an open hold to `ttl_ms` from now, unless it has a later one or none.
-    pub(in crate::inventory::commands) fn postpone(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        ttl_ms: u64,
-    ) {
-        let deadline = self.clock.now.plus(ttl_ms);
-        if self.holds.get(ix).deadline().is_some_and(|old| old < deadline) {
-            self.set_deadline(step, by, ix, deadline);
-            if let Some(order) = self.holds.get(ix).order.and_then(|order| self.orders.find(order)) {
-                self.raise_version(order);
-            }
-        }
-    }
-
-    pub(in crate::inventory::commands) fn set_deadline(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        deadline: ClusterTime,
-    ) {
-        debug_assert!(self.holds.get(ix).ended_by.is_none(), "only an open hold gets a new deadline");
-        let hold = self.holds.get(ix);
-        let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
-        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
-        for (row, qty) in open {
-            let row = self.kept_row(step, by, row);
-            self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()));
-        }
-        let last_seq = self.clock.last_seq.0;
-        self.change_hold(ix, |hold| {
-            hold.deadline = Some(deadline).into();
-            hold.last_seq = last_seq;
-        });
     }
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.

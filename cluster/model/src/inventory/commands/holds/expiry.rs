@@ -96,7 +96,11 @@ impl Inventory {
         qty: u64,
         (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {
+        let preordered = self.preordered_without(row, qty, &cause);
         let row = self.kept_row(step, by, row);
-        self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| extra.unreserve(held_as, qty));
+        self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| {
+            extra.unreserve(held_as, qty);
+            extra.preordered = extra.preordered.min(preordered);
+        });
     }
 }

@@ -3,6 +3,7 @@
 pub mod allowance;
 mod block;
 mod cart;
+pub mod deadlines;
 mod ending;
 mod expiry;
 mod preorders;

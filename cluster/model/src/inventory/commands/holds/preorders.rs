@@ -1,8 +1,9 @@
 //! Promises against incoming stock. `reserve` and `sourcing` ask how much a request may take, and `transfer` tells when deliveries
 //! change.
 //!
-//! A pre-order is an ordinary hold. Only its row remembers how many promised units rest on deliveries, and that number never exceeds
-//! the row's shortage or its dated incoming units.
+//! A pre-order is a hold that accepts incoming units. Its row remembers how many promised units rest on deliveries, and that number never
+//! exceeds the row's shortage or its dated incoming units. When a pre-order ends, its delivery does not pass to holds that expect
+//! goods from the shelf.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +13,10 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::holds::{HoldLine, HoldSortKey};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot, TransferSlot};
-use crate::{Cause, HoldId, MovementKind, Record, Refusal, Seq, ShortLine};
+use crate::{Cause, HoldId, HoldKind, MovementKind, Record, Refusal, Seq, ShortLine};
 
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
@@ -42,6 +43,45 @@ impl Inventory {
                 let beyond_shelf = more.saturating_sub(self.rows.get(row).available.max(0).unsigned_abs());
                 before.max((before + beyond_shelf).min(due))
             }
+        }
+    }
+
+    /// Caps `preordered` at the units of the row's pre-orders, which are about to change by `change`.
+    #[inline]
+    pub(super) fn capped_preorders(&self, row: RowSlot, preordered: u64, change: i64) -> u64 {
+        if preordered == 0 || !self.rules().incoming_needs_consent {
+            return preordered;
+        }
+        preordered.min(self.holds.waiting.on(row).reserved.saturating_add_signed(change))
+    }
+
+    /// The most that a row's pre-ordered units can be once the hold of `cause` has given up `qty` units.
+    #[inline]
+    pub(super) fn preordered_without(&self, row: RowSlot, qty: u64, cause: &Cause) -> u64 {
+        let preordered = self.extras.get(row).preordered;
+        let is_preorder =
+            |hold| self.holds.find(hold).is_some_and(|ix| self.holds.get(ix).terms.accepts_incoming);
+        match *cause {
+            Cause::Hold { hold, .. } if preordered > 0 && is_preorder(hold) => {
+                self.capped_preorders(row, preordered, -signed(qty))
+            }
+            _ => preordered,
+        }
+    }
+
+    /// Lets every open hold on a row with pre-ordered units wait for them, because older rules did not record which holds do.
+    pub(in crate::inventory::commands) fn mark_older_preorders(&mut self) {
+        if self.extras.iter().all(|(_, extra)| extra.preordered == 0) {
+            return;
+        }
+        let may_wait = |&ix: &HoldSlot| {
+            let hold = self.holds.get(ix);
+            hold.kind != HoldKind::Block
+                && hold.reserved_lines().any(|(row, _)| self.extras.get(row).preordered > 0)
+        };
+        let open = self.holds.open_after(HoldSortKey::default()).map(|key| key.ix);
+        for ix in Vec::from_iter(open.filter(may_wait)) {
+            self.change_hold(ix, |hold| hold.terms.accepts_incoming = true);
         }
     }
 

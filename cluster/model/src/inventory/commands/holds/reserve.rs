@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use super::allowance::{Excess, LaunchPlan, refused};
+use super::deadlines::NewDeadline;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::catalog::kits::ForcedRows;
 use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
 use crate::inventory::commands::op::requests::{Basket, HoldRequest, Terms};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
@@ -29,6 +31,8 @@ pub struct Claim {
     /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
     preordered: u64,
     takes_incoming: bool,
+    /// Whether the line may wait for a delivery.
+    pub accepts_incoming: bool,
     /// Whether the line makes its hold a forced one.
     pub is_forced: bool,
 }
@@ -67,7 +71,8 @@ impl Inventory {
         let claims = &claims[..claims.len()
             - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
         self.keep_cart_kits(request.hold, basket.items());
-        let made = (self.content(&(request, basket)), self.deadline_of(request.ttl_ms));
+        let made =
+            (self.content(&(request, basket)), self.new_deadline(request, self.config.retention.hold_ms));
         let ix = self.make_hold(step, by, request, made, claims);
         if launches.is_some() {
             self.count_units(ix, launches);
@@ -181,6 +186,8 @@ impl Inventory {
                 granted: 0,
                 preordered: 0,
                 takes_incoming: false,
+                accepts_incoming: own > 0
+                    && old.is_some_and(|old| self.holds.get(old).terms.accepts_incoming),
                 is_forced: own > 0 && old.is_some_and(|old| self.stays_forced(old, row)),
             });
         }
@@ -218,6 +225,8 @@ impl Inventory {
         }
         for claim in claims {
             claim.preordered = self.preordered_after(terms, claim.row, claim.more());
+            claim.accepts_incoming |=
+                self.acceptable_incoming(terms, claim.row) > 0 && self.rules().incoming_needs_consent;
             claim.takes_incoming =
                 claim.preordered > 0 && claim.preordered > self.extras.get(claim.row).preordered;
         }
@@ -303,10 +312,6 @@ impl Inventory {
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
     }
 
-    pub(in crate::inventory::commands) fn deadline_of(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
-        ttl_ms.map(|ttl_ms| self.clock.now.plus(ttl_ms))
-    }
-
     /// Creates a hold that reserves each line's granted quantity, and returns its slot. `content` is the request's hash, by which
     /// retries are recognised.
     pub(in crate::inventory::commands) fn make_hold(
@@ -314,10 +319,10 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ask: &HoldRequest<'_>,
-        (content, deadline): (u64, Option<ClusterTime>),
+        (content, deadline): (u64, NewDeadline),
         claims: &[Claim],
     ) -> HoldSlot {
-        let cause = Cause::Hold { hold: ask.hold, expires_at: deadline, order: ask.order };
+        let cause = Cause::Hold { hold: ask.hold, expires_at: deadline.at, order: ask.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
             self.reserve_claim(step, by, claim, cause.clone());
         }
@@ -330,12 +335,16 @@ impl Inventory {
             order: ask.order,
             made_seq: seq,
             last_seq: seq,
-            deadline: deadline.into(),
+            deadline: deadline.at.into(),
             ended_by: None,
             ended_at: ClusterTime(0),
             lines: claims.iter().map(Claim::line).collect(),
             kind: HoldKind::Reservation,
             is_forced: claims.iter().any(|claim| claim.is_forced),
+            terms: HoldTerms {
+                has_default_deadline: deadline.is_default,
+                accepts_incoming: claims.iter().any(|claim| claim.accepts_incoming),
+            },
         };
         self.add_hold(hold)
     }
@@ -357,9 +366,10 @@ impl Inventory {
         {
             self.remember_preorder(hold, claim.row, qty, claim.preordered);
         }
+        let preordered = self.capped_preorders(claim.row, claim.preordered, signed(qty));
         let row = self.kept_row(step, by, claim.row);
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
-            extra.preordered = claim.preordered;
+            extra.preordered = preordered;
         });
     }
 

@@ -3,8 +3,10 @@
 //! A reservation protects its units from other reservations, but not from a till, a count or a recall. So an order asks again at the
 //! two moments when its buyer can still be told: checkout and payment.
 //!
-//! A line is *short* if its item's sale is stopped, or if its row is oversold and cannot cover it on top of the committed units. Other
-//! carts and unpaid orders do not count. Say that two carts have one lamp each, and a till sells one of the two lamps. Both carts can
+//! A line is *short* if its item's sale is stopped, if its store has closed, or if its row is oversold and cannot cover it on top of the
+//! committed units. Incoming units cover only pre-orders. Other carts and unpaid orders do not count.
+//!
+//! Say that two carts have one lamp each, and a till sells one of the two lamps. Both carts can
 //! check out. The first payment takes the last lamp, and only then is the other line short.
 
 use std::collections::BTreeMap;
@@ -14,7 +16,7 @@ use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{HoldSlot, RowSlot};
-use crate::{HoldKind, Refusal, ShortLine};
+use crate::{HoldKind, Refusal, ShortLine, TradingState};
 
 /// A short line.
 #[derive(Clone, Copy)]
@@ -36,7 +38,14 @@ impl Inventory {
         }
         self.is_checked(ix)
             && (self.catalog.has_stop_sales()
-                || hold.reserved_lines().any(|(row, _)| self.rows.get(row).available < 0))
+                || hold
+                    .reserved_lines()
+                    .any(|(row, _)| self.rows.get(row).available < 0 || self.is_in_closed_store(row)))
+    }
+
+    #[inline]
+    pub(in crate::inventory) fn is_in_closed_store(&self, row: RowSlot) -> bool {
+        self.state_of_row(row) == TradingState::Closed && self.rules().closed_stores_are_short
     }
 
     /// Whether these rules apply to a hold. One from before the raise may have a forced line without having recorded it.
@@ -55,7 +64,11 @@ impl Inventory {
         let hold = self.holds.get(ix);
         let shortage = |(row, wanted)| {
             let is_stopped = self.catalog.has_stop_sales() && self.stopped_item_on(hold, row).is_some();
-            let in_stock = if is_stopped { 0 } else { self.cover_if_oversold(row)? };
+            let in_stock = if is_stopped || self.is_in_closed_store(row) {
+                0
+            } else {
+                self.cover_if_oversold(row, hold.terms.accepts_incoming)?
+            };
             let covered = in_stock + handed_over.get(&row).copied().unwrap_or(0);
             (covered < wanted).then_some(Shortage { row, wanted, covered })
         };
@@ -63,7 +76,7 @@ impl Inventory {
     }
 
     /// The units that an oversold row has for the next buyer to pay.
-    fn cover_if_oversold(&self, ix: RowSlot) -> Option<u64> {
+    fn cover_if_oversold(&self, ix: RowSlot, accepts_incoming: bool) -> Option<u64> {
         let (row, extra) = (self.rows.get(ix), self.extras.get(ix));
         // Only committed units can be picked.
         let taken = extra.blocked + extra.committed;
@@ -73,8 +86,21 @@ impl Inventory {
         } else {
             taken
         };
-        let cover = row.on_hand() + signed(row.backorder_limit.get() + extra.preordered) - signed(taken);
-        row.is_oversold(extra.preordered).then(|| cover.max(0).unsigned_abs())
+        let on_shelf = row.on_hand() + signed(row.backorder_limit.get()) - signed(taken);
+        if extra.preordered == 0 || !self.rules().incoming_needs_consent {
+            let cover = on_shelf + signed(extra.preordered);
+            return row.is_oversold(extra.preordered).then(|| cover.max(0).unsigned_abs());
+        }
+        let waiting = self.holds.waiting.on(ix).committed;
+        let cover = if accepts_incoming {
+            // The other committed orders take only what the shelf has.
+            let others = signed(extra.committed.saturating_sub(waiting));
+            let unsupplied = (-(on_shelf + signed(waiting))).clamp(0, others);
+            on_shelf + unsupplied + signed(extra.preordered)
+        } else {
+            on_shelf + signed(waiting.min(extra.preordered))
+        };
+        (!accepts_incoming || row.is_oversold(extra.preordered)).then(|| cover.max(0).unsigned_abs())
     }
 
     /// Refuses a command for its short lines, if it has any.

@@ -22,7 +22,8 @@ impl Inventory {
             hold.order = ask.order;
             hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
         });
-        if let Some(deadline) = self.checkout_deadline(ix, ask.ttl_ms) {
+        let deadline = self.checkout_deadline(ix, ask);
+        if deadline.at.is_some() {
             self.set_deadline(step, by, ix, deadline);
         }
         Ok(place)

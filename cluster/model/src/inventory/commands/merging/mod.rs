@@ -48,9 +48,10 @@ impl Inventory {
             target.codes.append(&mut alias.codes);
             self.replace_component(&alias.item, &target.item);
         }
-        // The alias's launch goes on under the target, unless that has one already.
-        let kept = target.tagged.launch.as_ref().map(|launch| launch.id);
-        if let Some(launch) = self.catalog.launches().get(&alias.item).filter(|it| Some(it.id) != kept) {
+        // Before model version 11, a target's own launch ends that of the alias.
+        let is_kept =
+            |id| target.tagged.launch.as_ref().is_some_and(|launch| launch.ids().any(|kept| kept == id));
+        if let Some(launch) = self.catalog.launches().get(&alias.item).filter(|it| !is_kept(it.id)) {
             self.end_counters(launch.id);
         }
         for entry in [alias, target] {
@@ -100,6 +101,12 @@ impl Inventory {
             return Err(CatalogRefusal::TooLarge.into());
         }
         if !is_resumed {
+            if let (Some(kept), Some(other)) = (&mut target.tagged.launch, &alias.tagged.launch)
+                && kept.id != other.id
+                && self.rules().launch_units_tracked
+            {
+                kept.absorb(other);
+            }
             target.tagged = target.tagged.completed_from(alias.tagged.clone());
         }
         (alias.tagged.merged_into, alias.tagged.stop_sale) = (Some(into.clone()), None);

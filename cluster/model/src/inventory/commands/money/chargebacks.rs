@@ -6,7 +6,7 @@ use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{OrderEventKind, OrderStatus, Owed, PaymentId, PaymentState, Refund, Refusal, notice_id};
+use crate::{OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal, notice_id};
 
 const DOUBLE_REFUND_NOTICE: &str = "refunded_and_charged_back";
 
@@ -57,7 +57,7 @@ impl Inventory {
         // Nothing was refunded from the payment while it was gone.
         let has_cancelled = order.progress().cancellations.iter().any(|known| known.was_paid)
             || order.refunds().iter().any(|known| !known.lines.is_empty() && known.payment != *id)
-            || matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
+            || order.is_undone();
         let has_money = order
             .payment(id)
             .is_some_and(|it| state == PaymentState::Accepted && !order.account(&it.payment).is_empty());
@@ -108,8 +108,9 @@ impl Inventory {
             order.refunds().iter().filter(|refund| refund.payment == *id).cloned().partition(Refund::is_due);
         let is_due = payment.state == PaymentState::RefundDue;
         // The feed has been told of a held refund's withdrawal already.
-        let announced =
-            Vec::from_iter(due.iter().filter(|it| !order.is_suspended(&Owed::Refund(it.id.clone()))));
+        let is_announced =
+            |it: &&Refund| !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(it.id.clone()));
+        let announced = Vec::from_iter(due.iter().filter(is_announced));
         if is_due && !order.is_suspended(&Owed::Payment(id.clone())) {
             self.emit_order_event(step, by, ix, OrderEventKind::RefundWithdrawn, Some(&payment));
         }
@@ -138,7 +139,7 @@ impl Inventory {
         }
     }
 
-    fn notify_of_double_refund(&self, step: &mut Step, ix: OrderSlot) {
+    pub(super) fn notify_of_double_refund(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has a payment that was both refunded and charged back. Dispute the chargeback with the payment provider";
         self.notify(step, ix, DOUBLE_REFUND_NOTICE, text);
     }

@@ -15,10 +15,10 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::held::RefundHold;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::types::orders::held::{REFUND_DISMISSED, REFUND_HELD};
+use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_DISMISSED, REFUND_HELD};
 use crate::{
-    Amount, HoldCause, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
-    PaymentId, PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
+    Amount, HoldCause, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, PaymentState, Reason,
+    Refund, RefundId, Refusal, notice_id,
 };
 
 const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
@@ -27,19 +27,10 @@ const PAID_NOTICE: &str = "held_refund_paid";
 
 /// The state of a refund after its release with `amount`.
 pub fn after_release(order: &Order, owed: &Owed, amount: Option<Amount>) -> RefundHold {
-    let own = match owed {
-        Owed::Payment(id) => order.payment(id).and_then(|known| known.payment.amount),
-        Owed::Refund(id) => order.refund(id).and_then(|known| known.amount),
-    };
-    if amount.is_none() || amount == own { RefundHold::Released } else { RefundHold::Replaced(amount) }
-}
-
-fn is_unpaid(order: &Order, owed: &Owed) -> bool {
-    match owed {
-        Owed::Payment(id) => {
-            order.payment(id).is_some_and(|known| known.payment.state == PaymentState::RefundDue)
-        }
-        Owed::Refund(id) => order.refund(id).is_some_and(Refund::is_due),
+    if amount.is_none() || amount == order.amount_of(owed) {
+        RefundHold::Released
+    } else {
+        RefundHold::Replaced(amount)
     }
 }
 
@@ -80,12 +71,12 @@ impl Inventory {
         let has_left = |lines: &[Line]| {
             lines.iter().any(|line| has_substitute || left.contains(self.final_id(&line.item)))
         };
-        let is_undone = matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
         // The refunds of one request share its content hash, and the rest of a payment has the hash of its id.
         let cancellations =
             order.refunds().iter().filter(|it| has_left(&it.lines) || has_left(order.paid_for(it)));
         let edits = order.progress().edits.iter().filter(|it| has_left(&it.removed)).map(|it| it.content);
-        let rests = order.payments.iter().filter(|_| is_undone).map(|known| hash_of(&known.payment.id));
+        let rests =
+            order.payments.iter().filter(|_| order.is_undone()).map(|known| hash_of(&known.payment.id));
         let requests = set_of(cancellations.map(|it| it.content).chain(edits).chain(rests));
         let is_money = |amount: Option<Amount>| amount.is_none_or(|it| it.minor_units() > 0);
         let refunds =
@@ -107,7 +98,7 @@ impl Inventory {
         let concerned = self.refunds_for_left_goods(ix);
         let order = self.orders.get(ix);
         let to_hold = Vec::from_iter(
-            concerned.iter().filter(|owed| is_unpaid(order, owed) && order.hold_of(owed).is_none()),
+            concerned.iter().filter(|owed| order.is_unpaid(owed) && order.hold_of(owed).is_none()),
         );
         let to_free = order
             .tagged
@@ -135,7 +126,7 @@ impl Inventory {
     pub(in crate::inventory::commands) fn review_paid_refunds(&self, step: &mut Step, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let concerned = self.refunds_for_left_goods(ix);
-        if concerned.iter().any(|owed| !is_unpaid(order, owed) && order.hold_of(owed).is_none()) {
+        if concerned.iter().any(|owed| !order.is_unpaid(owed) && order.hold_of(owed).is_none()) {
             self.notify_of_paid_hold(step, ix);
         } else if concerned.is_empty() {
             step.notices.push(Notice::Close(notice_id(PAID_NOTICE, &order.id.to_string())));
@@ -166,11 +157,11 @@ impl Inventory {
         refund: &Refund,
     ) -> bool {
         let owed = Owed::Refund(refund.id.clone());
-        if !self.orders.get(ix).is_suspended(&owed) {
-            if !self.refunds_for_left_goods(ix).contains(&owed) {
-                return false;
-            }
+        if !self.orders.get(ix).is_suspended(&owed) && self.refunds_for_left_goods(ix).contains(&owed) {
             self.set_hold(ix, &owed, Some(GOODS_LEFT));
+        }
+        if self.orders.get(ix).is_payable(&owed) {
+            return false;
         }
         if !refund.lines.is_empty() {
             let detail =
@@ -181,15 +172,24 @@ impl Inventory {
         true
     }
 
-    /// Like [`Self::hold_new_refund`], for a whole payment.
-    pub(super) fn hold_payment(&mut self, step: &mut Step, ix: OrderSlot, payment: &PaymentId) -> bool {
-        let owed = Owed::Payment(payment.clone());
-        let must_wait = self.refunds_for_left_goods(ix).contains(&owed);
+    /// Holds a refund that is about to become due, if its goods have left and no person has decided on it. Returns whether it has.
+    pub(super) fn hold_if_goods_left(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) -> bool {
+        let must_wait =
+            self.orders.get(ix).hold_of(owed).is_none() && self.refunds_for_left_goods(ix).contains(owed);
         if must_wait {
-            self.set_hold(ix, &owed, Some(GOODS_LEFT));
-            self.announce_held(step, ix, &owed);
+            self.set_hold(ix, owed, Some(GOODS_LEFT));
+            self.announce_held(step, ix, owed);
         }
         must_wait
+    }
+
+    /// Lets a recorded refund wait for an amount, unless it is held already.
+    pub(super) fn hold_until_priced(&mut self, step: &mut Step, ix: OrderSlot, id: &RefundId) {
+        let owed = Owed::Refund(id.clone());
+        if !self.orders.get(ix).is_suspended(&owed) {
+            self.hold_for_amount(ix, id);
+            self.announce_held(step, ix, &owed);
+        }
     }
 
     pub(in crate::inventory::commands) fn release_refund(
@@ -250,12 +250,17 @@ impl Inventory {
         ix: OrderSlot,
         owed: &Owed,
     ) -> Decision {
-        check_undecided(self.orders.get(ix), owed)?;
+        let order = self.orders.get(ix);
+        let is_due =
+            order.is_unpaid(owed) && !order.is_suspended(owed) && !order.tagged.withdrawn.contains(owed);
+        if !(is_due && self.rules().refunds_follow_provider) {
+            check_undecided(order, owed)?;
+        }
         self.set_hold(ix, owed, Some(RefundHold::Dismissed));
         if self.rules().refunds_explained {
             let reason = Reason::new(REFUND_DISMISSED).ok();
             let by = Attribution { reason: reason.as_ref(), ..by };
-            self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+            self.announce_withdrawn(step, by, ix, owed);
         } else {
             self.raise_version(ix);
         }
@@ -266,8 +271,13 @@ impl Inventory {
     pub(super) fn note_if_held(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         let order = self.orders.get(ix);
         if order.is_suspended(paid) {
-            if order.hold_of(paid) != Some(AMOUNT_NEEDED) {
-                self.notify_of_paid_hold(step, ix);
+            let have_left =
+                || !self.rules().refunds_follow_provider || self.refunds_for_left_goods(ix).contains(paid);
+            match order.hold_of(paid) {
+                Some(AMOUNT_NEEDED) => {}
+                Some(RefundHold::Revoked) => self.notify_of_needless_refund(step, ix),
+                Some(RefundHold::Dismissed) if !have_left() => self.notify_of_needless_refund(step, ix),
+                _ => self.notify_of_paid_hold(step, ix),
             }
             self.set_hold(ix, paid, Some(RefundHold::Released));
         }
@@ -282,6 +292,11 @@ impl Inventory {
         );
     }
 
+    pub(super) fn notify_of_needless_refund(&self, step: &mut Step, ix: OrderSlot) {
+        let text = "has a refund that was paid although it was withdrawn, or although its payment was revoked. Ask the buyer for it back";
+        self.notify(step, ix, "withdrawn_refund_paid", text);
+    }
+
     fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
         let now = self.clock.now;
         self.change_order(ix, |order| {
@@ -291,20 +306,22 @@ impl Inventory {
     }
 
     fn announce_held(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) {
-        debug_assert!(
-            self.orders.get(ix).is_suspended(owed) && is_unpaid(self.orders.get(ix), owed),
-            "a held refund is unpaid"
-        );
-        let reason = Reason::new(REFUND_HELD).ok();
+        let order = self.orders.get(ix);
+        debug_assert!(order.is_unpaid(owed) && !order.is_payable(owed), "a held refund is unpaid");
+        let reason =
+            Reason::new(if order.is_suspended(owed) { REFUND_HELD } else { REFUND_AWAITS_CAPTURE }).ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
-        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+        self.announce_withdrawn(step, by, ix, owed);
     }
 
     pub(super) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
         debug_assert!(
-            !self.orders.get(ix).is_suspended(owed) && is_unpaid(self.orders.get(ix), owed),
+            !self.orders.get(ix).is_suspended(owed) && self.orders.get(ix).is_unpaid(owed),
             "a refund that becomes due is neither held nor paid"
         );
+        if self.orders.get(ix).awaits_capture(owed) {
+            return self.raise_version(ix);
+        }
         let kind = match owed {
             Owed::Payment(_) => OrderEventKind::RefundDue,
             Owed::Refund(_) => OrderEventKind::LinesCancelled,
@@ -312,7 +329,17 @@ impl Inventory {
         self.announce_owed(step, by, ix, owed, kind);
     }
 
-    fn announce_owed(
+    pub(super) fn announce_withdrawn(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+    ) {
+        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+    }
+
+    pub(super) fn announce_owed(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

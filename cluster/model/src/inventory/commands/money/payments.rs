@@ -1,15 +1,17 @@
-//! An order's payments: the one that buys it, deposits, failures and their refunds. Also commits an order without a payment.
+//! Records the reports of an order's payments: the one that buys it, deposits and failures. `captures` and `revocations` have the later
+//! steps of a payment.
 
+use super::purchase::closing_cause;
 use super::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::holds::deadlines::NewDeadline;
 use crate::inventory::commands::op::content::hash_of;
-use crate::inventory::commands::op::requests::{Conditions, PaymentReport};
+use crate::inventory::commands::op::requests::PaymentReport;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
-    OrderEventKind, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome, PaymentState, RefundCause,
-    Refusal, Seq, Target,
+    OrderEventKind, OrderStatus, Owed, Payment, PaymentOutcome, PaymentState, RefundCause, Refusal, Seq,
 };
 
 impl PaymentReport<'_> {
@@ -26,161 +28,125 @@ impl Inventory {
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) -> Decision {
-        let known = self.orders.get(ix).payment(paying.payment).map(|known| known.payment.state);
-        let is_full = self.orders.get(ix).payments.len() as u64 >= self.config.max_order_payments;
+        let order = self.orders.get(ix);
+        let known = order.payment(paying.payment).map(|known| &known.payment);
+        let has_effect = known.is_some_and(|known| known.state != PaymentState::Failed);
+        let is_uncaptured = order.is_uncaptured(paying.payment);
+        let is_full = order.payments.len() as u64 >= self.config.max_order_payments;
         match paying.outcome {
-            PaymentOutcome::Succeeded if known.is_some_and(|state| state != PaymentState::Failed) => {
-                self.fill_in_amount(ix, paying);
+            PaymentOutcome::Revoked => self.revoke_payment(step, by, ix, paying.payment),
+            PaymentOutcome::Succeeded if is_uncaptured && has_effect => self.capture(step, by, ix, paying),
+            PaymentOutcome::Succeeded if is_uncaptured => {
+                let amount = paying.amount.or(known.and_then(|known| known.amount));
+                self.change_order(ix, |order| order.mark_captured(paying.payment, paying.amount));
+                self.take_payment(step, by, ix, &PaymentReport { amount, ..*paying });
             }
-            PaymentOutcome::Succeeded if paying.is_deposit => self.record_deposit(step, by, ix, paying),
-            PaymentOutcome::Succeeded => match self.buy_goods(step, by, ix, paying) {
-                Ok(()) => self.accept_payment(step, by, ix, paying),
-                Err(cause) => self.reject_payment(step, by, ix, paying, cause),
-            },
-            PaymentOutcome::Failed if is_full && paying.merge => {
-                return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+            PaymentOutcome::Succeeded | PaymentOutcome::Authorized if has_effect || is_uncaptured => {
+                self.restate_amount(step, by, ix, paying);
             }
-            PaymentOutcome::Failed if is_full => {
+            PaymentOutcome::Succeeded => self.take_payment(step, by, ix, paying),
+            PaymentOutcome::Authorized => {
+                self.change_order_tags(ix, |tags| tags.rare.uncaptured.push(paying.payment.clone()));
+                self.take_payment(step, by, ix, paying);
+            }
+            PaymentOutcome::Failed if is_full && !paying.merge => {
                 return Err(Refusal::TooManyPayments { limit: self.config.max_order_payments });
             }
-            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying),
+            PaymentOutcome::Failed if !is_full => self.record_failed_payment(step, by, ix, paying),
+            PaymentOutcome::Failed | PaymentOutcome::Pending => {
+                return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+            }
         }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Records the amount that an earlier report of the same success lacked. The payment's refunds stay as they are.
-    fn fill_in_amount(&mut self, ix: OrderSlot, paying: &PaymentReport<'_>) {
-        self.change_order(ix, |order| {
-            for known in order.payments.iter_mut().filter(|known| known.payment.id == *paying.payment) {
-                debug_assert!(paying.merge && known.payment.amount.is_none(), "an amount never changes");
-                known.payment.amount = paying.amount;
-            }
-        });
-        self.raise_version(ix);
-    }
-
-    /// Sells or commits the goods of an order for its final payment. The error is no refusal, because the buyer has already paid.
-    fn buy_goods(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) -> Result<(), RefundCause> {
-        let order = self.orders.get(ix);
-        let is_outdated = || {
-            paying.hold.is_some_and(|seen| seen != order.hold)
-                || self.check_expected_hold(order.id, paying.checks.expected, self.hold_of(ix)).is_err()
-        };
-        let has_goods = match order.status {
-            // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
-            OrderStatus::Committed => true,
-            OrderStatus::Fulfilled if !order.is_paid() => true,
-            OrderStatus::Fulfilled | OrderStatus::Paid => return Err(RefundCause::AlreadyPaid),
-            OrderStatus::Cancelled => return Err(RefundCause::OrderCancelled),
-            // If it had deposits, they were given back, so the rest of the price cannot buy the order.
-            OrderStatus::Expired if !paying.reacquire || !order.progress().deposits.is_empty() => {
-                return Err(RefundCause::OrderExpired);
-            }
-            OrderStatus::Placed | OrderStatus::Expired if is_outdated() => {
-                return Err(RefundCause::LinesChanged);
-            }
-            OrderStatus::Placed => self.take_reserved_goods(step, by, ix, paying).is_ok(),
-            OrderStatus::Expired => {
-                let have_left = paying.taking.timing.is_fact() && !order.is_deferred();
-                let launches =
-                    self.plan_reacquisition(step, self.hold_of(ix), None, have_left).map_err(|refusal| {
-                        refusal
-                            .launch()
-                            .map_or(RefundCause::InsufficientStock, |it| RefundCause::Launch(it.cause))
-                    })?;
-                let has_goods = self.take_expired_goods(step, by, ix, paying);
-                self.count_units(self.hold_of(ix), launches.filter(|_| has_goods));
-                has_goods
-            }
-        };
-        if has_goods {
-            return Ok(());
-        }
-        let is_stopped = !self.stopped_items_of(Target::Order(self.orders.get(ix).id)).is_empty();
-        Err(if is_stopped { RefundCause::SaleStopped } else { RefundCause::InsufficientStock })
-    }
-
-    fn take_reserved_goods(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) -> Result<(), Refusal> {
-        if paying.checks.refuses_short {
-            self.supply_short_lines(step, by, ix)?;
-        }
-        self.reserve_sold_units(step, ix)?;
-        if self.commits_at_payment(ix) {
-            self.commit(step, by, self.hold_of(ix));
-        } else {
-            self.sell_parts(step, by, self.hold_of(ix), None, paying.taking)?;
-        }
-        Ok(())
-    }
-
-    /// Returns whether the goods were still there.
-    fn take_expired_goods(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) -> bool {
-        let (hold, timing) = (self.hold_of(ix), paying.taking.timing);
-        if !self.commits_at_payment(ix) {
-            return self.reacquire(step, by, hold, None, timing).is_ok();
-        }
-        let is_reserved = self.reopen(step, by, hold, timing).is_ok()
-            || (paying.checks.refuses_short && self.reacquire_from_group(step, by, ix));
-        if is_reserved {
-            self.commit(step, by, self.hold_of(ix));
-        }
-        is_reserved
-    }
-
-    fn commits_at_payment(&self, ix: OrderSlot) -> bool {
-        #[cfg(feature = "planted-bugs")]
-        if crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment) {
-            return false;
-        }
-        self.orders.get(ix).is_deferred()
-    }
-
-    fn accept_payment(
+    /// Decides what a new authorization or success does for its order.
+    fn take_payment(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         paying: &PaymentReport<'_>,
     ) {
-        let (status, is_deferred) = (self.orders.get(ix).status, self.commits_at_payment(ix));
-        if status == OrderStatus::Expired {
-            self.queue_order(ix, |_| true);
+        let order = self.orders.get(ix);
+        let is_authorization = paying.outcome == PaymentOutcome::Authorized;
+        if paying.is_deposit {
+            return self.record_deposit(step, by, ix, paying);
         }
-        let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
-        let payment = paying.in_state(PaymentState::Accepted);
+        // Its goods would be sold for good, so an immediate order waits for the money.
+        if is_authorization && !order.is_deferred() && closing_cause(order).is_none() {
+            let payment = paying.in_state(PaymentState::Failed);
+            return self.record_payment(step, by, ix, payment, OrderEventKind::PaymentAuthorized);
+        }
+        let was_committed = matches!(order.status, OrderStatus::Committed | OrderStatus::Fulfilled);
+        if let Err(cause) = self.buy_goods(step, by, ix, paying) {
+            return self.reject_payment(step, by, ix, paying, cause);
+        }
         debug_assert!(!self.orders.get(ix).is_paid(), "a second payment is refunded");
+        let (payment, seq) = (paying.in_state(PaymentState::Accepted), self.clock.last_seq.next());
+        self.change_order(ix, |order| {
+            order.upsert_payment(payment.clone(), seq);
+            order.clear_to_leave();
+        });
+        if !is_authorization {
+            self.mark_paid(step, by, ix, &payment);
+            self.void_waiting_authorizations(step, by, ix);
+        } else if was_committed {
+            let now = self.clock.now;
+            self.change_order(ix, |order| order.renew_retention(now));
+            self.emit_order_event(step, by, ix, OrderEventKind::PaymentAuthorized, Some(&payment));
+        } else {
+            self.mark_committed(step, by, ix, Some(&payment));
+        }
+    }
+
+    /// Follows the arrival of the money that has bought an order.
+    pub(super) fn mark_paid(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        payment: &Payment,
+    ) {
+        let is_deferred = self.commits_at_payment(ix);
+        let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| {
-            if status == OrderStatus::Fulfilled {
+            if order.status == OrderStatus::Fulfilled {
                 order.ended_at = Some(now);
             } else {
                 order.set_status(OrderStatus::Paid, now, seq);
                 order.ended_at.take_if(|_| is_deferred);
             }
-            if paid_at.is_some() {
-                order.extension.get_or_insert_default().paid_at = paid_at;
+            if let Some(paid_at) = paid_at {
+                order.extension.get_or_insert_default().paid_at.get_or_insert(paid_at);
             }
-            order.upsert_payment(payment.clone(), seq);
         });
-        self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
+        self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(payment));
+    }
+
+    /// Makes the authorizations that an immediate order has only recorded due for a void, once no capture can buy it.
+    pub(in crate::inventory::commands) fn void_waiting_authorizations(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+    ) {
+        let order = self.orders.get(ix);
+        let payments = order.payments.iter().map(|known| &known.payment);
+        let waiting = payments.filter(|it| it.state == PaymentState::Failed && order.is_uncaptured(&it.id));
+        for payment in Vec::from_iter(waiting.cloned()) {
+            let Some(cause) = closing_cause(self.orders.get(ix)) else { return };
+            // Only a report of this payment has the look-up that tells whether another order has used its id.
+            self.assign_refund_key(ix, Owed::Payment(payment.id.clone()), 0);
+            self.record_refund_due(
+                step,
+                by,
+                ix,
+                Payment { state: PaymentState::RefundDue, ..payment },
+                cause,
+            );
+        }
     }
 
     fn reject_payment(
@@ -227,28 +193,8 @@ impl Inventory {
         self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
     }
 
-    pub(in crate::inventory::commands) fn refund(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        payment: &PaymentId,
-    ) -> Decision {
-        let (id, known) = (self.orders.get(ix).id, self.orders.get(ix).payment(payment));
-        let known = known.ok_or_else(|| Refusal::UnknownPayment { order: id, payment: payment.clone() })?;
-        if known.payment.state != PaymentState::RefundDue {
-            return Err(Refusal::RefundNotDue { payment: payment.clone(), state: known.payment.state });
-        }
-        let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
-        let now = self.clock.now;
-        self.record_payment(step, by, ix, refunded, OrderEventKind::Refunded);
-        self.note_if_withdrawn(step, ix, &Owed::Payment(payment.clone()));
-        self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Adds or updates a payment and emits its event.
-    fn record_payment(
+    pub(super) fn record_payment(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -258,7 +204,9 @@ impl Inventory {
     ) {
         let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
-        if kind != OrderEventKind::RefundDue || !self.hold_payment(step, ix, &payment.id) {
+        if kind != OrderEventKind::RefundDue
+            || !self.hold_if_goods_left(step, ix, &Owed::Payment(payment.id.clone()))
+        {
             self.emit_order_event(step, by, ix, kind, Some(&payment));
         }
     }
@@ -277,19 +225,22 @@ impl Inventory {
             "a deposit counts once"
         );
         let (order, now) = (self.orders.get(ix), self.clock.now);
-        let is_accepted = !matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
+        let is_accepted = !order.is_undone();
         self.change_order(ix, |order| {
             order.progress_mut().deposits.push(paying.payment.clone());
-            order.ended_at = order.ended_at.map(|_| now);
+            order.renew_retention(now);
         });
         if is_accepted {
-            self.record_payment(
-                step,
-                by,
-                ix,
-                paying.in_state(PaymentState::Accepted),
-                OrderEventKind::PartlyPaid,
-            );
+            // A buyer who has paid a part will come back, and no default can know when.
+            let deadline = NewDeadline::of(self.holds.get(self.hold_of(ix)));
+            if deadline.is_default && deadline.at.is_some() {
+                self.set_deadline(step, by, self.hold_of(ix), NewDeadline { at: None, ..deadline });
+            }
+            let kind = match paying.outcome {
+                PaymentOutcome::Authorized => OrderEventKind::PaymentAuthorized,
+                _ => OrderEventKind::PartlyPaid,
+            };
+            self.record_payment(step, by, ix, paying.in_state(PaymentState::Accepted), kind);
             if self.rules().payment_accounts && self.orders.get(ix).has_unpriced_cancellation() {
                 self.notify_of_cap(step, ix);
             }
@@ -342,33 +293,5 @@ impl Inventory {
         let is_expired = self.orders.get(ix).status == OrderStatus::Expired;
         let cause = if is_expired { RefundCause::OrderExpired } else { RefundCause::OrderCancelled };
         self.record_refund_due(step, by, ix, deposit, cause);
-    }
-
-    /// Commits a deferred order without a payment.
-    pub(in crate::inventory::commands) fn commit_order(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        conditions: Conditions,
-        refuses_short: bool,
-    ) -> Decision {
-        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
-        if order.status != OrderStatus::Placed || !order.is_deferred() {
-            return Err(order.conflict());
-        }
-        self.check_conditions(conditions, hold, None)?;
-        if refuses_short {
-            self.supply_short_lines(step, by, ix)?;
-        }
-        self.reserve_sold_units(step, ix)?;
-        self.commit(step, by, self.hold_of(ix));
-        let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
-        self.change_order(ix, |order| {
-            (order.status, order.status_seq) = (OrderStatus::Committed, seq.0);
-            order.progress_mut().committed_at = Some(now);
-        });
-        self.emit_order_event(step, by, ix, OrderEventKind::Committed, None);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 }

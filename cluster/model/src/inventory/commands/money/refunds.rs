@@ -1,28 +1,23 @@
-//! Makes refunds due, gives each its key, and records that it was paid. `sharing` decides their amounts.
-//!
-//! The payment provider deduplicates refunds by a key. Two refunds with one key lose money, and one refund with two keys doubles it.
-//! A restore can make the cluster forget a refund that was already paid, so a key derives from the request and never from a counter.
+//! Makes refunds due. `sharing` decides their amounts, `keys` gives them their keys, and `payouts` records what became of them.
 
-use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
-
+use super::fitting::share_paid;
 use super::sharing::{Extent, Share, share_amount};
 use crate::inventory::commands::booking::notices::{Notice, notice_cause};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::{hash_of, refund_hash};
 use crate::inventory::commands::op::requests::RefundRequest;
-use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::types::commands::key::payment_refund_id;
 use crate::{
-    Amount, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId, PaymentState,
-    Reason, Refund, RefundId, RefundKey, Refusal, codec, notice_id,
+    Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentState, Reason, Refund, RefundId,
+    Refusal, notice_id,
 };
 
-/// The number of refunds at which an order takes no request for another. A chargeback emits an event for each that is due.
-const MAX_REFUNDS: usize = 1000;
+/// The number of refunds, or of their earlier keys, at which an order takes no request for another. A chargeback emits an event for each
+/// refund that is due.
+pub(super) const MAX_REFUNDS: usize = 1000;
 
 /// The code of the notice that a buyer may have got less than the price of the cancelled lines.
 const CAP_NOTICE: &str = "refund_capped";
@@ -46,39 +41,27 @@ pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
     ids.find(|id| used.clone().all(|known| known != id)).expect("the attempts do not end")
 }
 
-/// Whether a new refund draws on an accepted payment that has not been charged back, and that has its amount left.
+/// Whether a new refund's payment has its amount left. Unless the provider has paid it, that is an accepted payment which has not been
+/// charged back, or one that was split.
 fn is_funded(order: &Order, refund: &Refund) -> bool {
-    let Some(payment) = order.refundable().find(|it| it.id == refund.payment) else { return false };
-    let amounts = refund.amount.zip(order.account(payment).rest);
+    let Some(payment) = order.payment(&refund.payment).map(|known| &known.payment) else { return false };
+    if refund.is_due()
+        && payment.state != PaymentState::Refunded
+        && order.refundable().all(|it| it != payment)
+    {
+        return false;
+    }
+    let amounts = refund.amount.zip(if refund.is_due() {
+        order.account(payment).rest
+    } else {
+        order.unrefunded(payment)
+    });
     amounts.is_none_or(|(amount, rest)| {
         amount.currency() == rest.currency() && amount.minor_units() <= rest.minor_units()
     })
 }
 
 impl Inventory {
-    /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.
-    pub(in crate::inventory::commands) fn assign_refund_key(
-        &mut self,
-        ix: OrderSlot,
-        of: Owed,
-        content: u64,
-    ) {
-        let hash = xxh3_128(&codec::encode(&(&of, content)));
-        self.change_order(ix, |order| {
-            order.extension.get_or_insert_default().refund_keys.push(RefundKey { of, hash });
-        });
-    }
-
-    /// Claims a payment's id as the key of its refund. If another order has claimed it, the refund gets a key of its own.
-    pub(super) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
-        let (id, order) = (payment_refund_id(payment), xxh3_64(self.orders.get(ix).id.uuid().as_bytes()));
-        match self.known_event(step, id) {
-            None => self.remember_event(id, order, StoredOutcome::default()),
-            Some(claim) if claim.fingerprint == order => {}
-            Some(_) => self.assign_refund_key(ix, Owed::Payment(payment.clone()), 0),
-        }
-    }
-
     pub(in crate::inventory::commands) fn record_refunds(
         &mut self,
         step: &mut Step,
@@ -123,48 +106,6 @@ impl Inventory {
         }
     }
 
-    /// Records that a refund has been paid, and for one without an amount what was `paid`. That may follow later.
-    pub(in crate::inventory::commands) fn refund_lines(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        id: &RefundId,
-        paid: Option<Amount>,
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        let found = order.refunds().iter().enumerate().find(|(_, known)| known.id == *id);
-        let (position, known) = found.ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
-        let cap = order.payment(&known.payment).and_then(|known| order.account(&known.payment).rest);
-        match (known.amount, paid, cap) {
-            (Some(amount), Some(paid), _) if amount != paid => {
-                return Err(Refusal::PartExists { part: OrderPart::Refund(id.clone()) });
-            }
-            (None, Some(paid), Some(remaining))
-                if paid.currency() != remaining.currency()
-                    || paid.minor_units() > remaining.minor_units() =>
-            {
-                return Err(Refusal::RefundExceedsPayment { remaining });
-            }
-            _ => {}
-        }
-        let (was_due, now, refunded_seq) =
-            (known.is_due(), self.clock.now, known.refunded_seq.or(Some(self.clock.last_seq.next())));
-        let refund = Refund { amount: known.amount.or(paid), refunded_seq, ..known.clone() };
-        self.change_order(ix, |order| {
-            order.detail.get_or_insert_default().refunds[position] = refund.clone();
-            order.ended_at = order.ended_at.map(|_| now);
-        });
-        if was_due {
-            self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
-        } else {
-            self.raise_version(ix);
-        }
-        self.note_if_withdrawn(step, ix, &Owed::Refund(id.clone()));
-        self.refund_rests(step, by, ix);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Records a refund that belongs to no cancellation and no edit. It is due unless the provider has paid it already.
     pub(in crate::inventory::commands) fn request_refund(
         &mut self,
@@ -183,7 +124,14 @@ impl Inventory {
         if order.refunds().len() >= MAX_REFUNDS {
             return Err(Refusal::OrderHistoryFull);
         }
-        let shares = share_amount(order, amount, payment)?;
+        let shares = match share_amount(order, amount, payment) {
+            Err(_) if is_paid && self.rules().refunds_follow_provider => share_paid(order, amount, payment)?,
+            shares => shares?,
+        };
+        let paid = if is_paid { shares.clone() } else { Vec::new() };
+        for (payment, share) in &paid {
+            self.split_due_payment(step, by, ix, payment, share.unwrap_or(amount));
+        }
         self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
         self.add_refunds(
             step,
@@ -192,6 +140,12 @@ impl Inventory {
             NewRefund { id: id.clone(), content, lines: Vec::new(), shares },
             is_paid,
         );
+        for (payment, _) in &paid {
+            self.fit_refunds(step, by, ix, payment);
+            if self.orders.get(ix).progress().charged_back.contains(payment) {
+                self.notify_of_double_refund(step, ix);
+            }
+        }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
@@ -227,7 +181,7 @@ impl Inventory {
     }
 
     /// Gives back the rest of each payment that owes it, unless a refund without an amount may still take from it.
-    fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
+    pub(super) fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
             // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
@@ -246,24 +200,6 @@ impl Inventory {
             self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
             self.key_as_rests(ix, first);
         }
-    }
-
-    /// Keys the rests from position `first` on by their payments. Whether a rest goes back with the cancellation or later depends on
-    /// when an earlier amount was reported, which may differ when the requests are repeated after a restore.
-    fn key_as_rests(&mut self, ix: OrderSlot, first: usize) {
-        let rests = self.orders.get(ix).refunds()[first..]
-            .iter()
-            .filter(|it| it.amount.is_some() || it.lines.is_empty());
-        let key = |it: &Refund| RefundKey {
-            of: Owed::Refund(it.id.clone()),
-            hash: xxh3_128(&codec::encode(&("rest", &it.payment))),
-        };
-        let keys = Vec::from_iter(rests.map(key));
-        self.change_order(ix, |order| {
-            let known = &mut order.extension.get_or_insert_default().refund_keys;
-            known.retain(|old| keys.iter().all(|new| new.of != old.of));
-            known.extend(keys);
-        });
     }
 
     pub(in crate::inventory::commands) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {

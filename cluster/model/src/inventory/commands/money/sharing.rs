@@ -7,7 +7,7 @@
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::accounts::Account;
 use crate::inventory::tables::orders::held::RefundHold;
-use crate::{Amount, Currency, MAX_TOTAL, PaymentId, Refund, Refusal};
+use crate::{Amount, Currency, MAX_TOTAL, Owed, PaymentId, Refund, Refusal};
 
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
 pub type Share = (PaymentId, Option<Amount>);
@@ -99,12 +99,22 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Refu
 }
 
 /// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
-fn keeps_money(order: &Order) -> bool {
-    let progress = order.progress();
+pub(super) fn keeps_money(order: &Order) -> bool {
+    let (progress, rare) = (order.progress(), &order.tagged.rare);
     let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
-    let is_free = |refund: &Refund| refund.amount.is_some_and(|amount| amount.minor_units() == 0);
+    let is_free = |refund: &Refund| {
+        refund.amount.is_some_and(|amount| amount.minor_units() == 0) && !rare.settled.contains(&refund.id)
+    };
+    // The refunds of one request share its content hash, and one that was only requested is for no units.
+    let is_for_units = |owed: &Owed| {
+        let Owed::Refund(id) = owed else { return true };
+        let content = order.refund(id).map(|known| known.content);
+        order.is_undone()
+            || order.refunds().iter().any(|it| Some(it.content) == content && !it.lines.is_empty())
+            || progress.edits.iter().any(|edit| Some(edit.content) == content)
+    };
     progress.cancellations.iter().any(|known| known.was_paid)
-        || order.tagged.rare.holds.iter().any(|(_, hold)| *hold == RefundHold::Dismissed)
+        || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed))
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
 }
 

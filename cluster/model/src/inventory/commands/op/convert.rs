@@ -1,36 +1,38 @@
 //! Converts the wire forms of all releases into operations. No rule reads a [`Command`] or its options.
 
 use super::requests::{
-    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, GoodsChecks, HoldRequest, OrderEdit,
-    OrderRequest, OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest,
-    Taking, Terms,
+    Basket, BlockRequest, CancelRequest, Conditions, Expiry, FulfilRequest, GoodsChecks, HoldRequest,
+    OrderEdit, OrderRequest, OrderReturn, Part, PaymentReport, PickRequest, PolicyChange, Shipment,
+    SubscriptionRequest, Taking, Terms,
 };
 use super::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use crate::inventory::commands::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{
-    Command, CommandOptions, FulfillmentMode, Goods, IfShort, Line, OrderAction, OrderId, Origin, Reason,
-    Reference, Refusal, Request, Signals, SubscriptionAction,
+    Command, CommandOptions, FulfillmentMode, Goods, IfShort, Line, OrderAction, OrderId, Origin, Owed,
+    Reason, Reference, Refusal, Request, Signals, SubscriptionAction,
 };
 
 impl<'a> Operation<'a> {
     #[inline]
     pub fn of(request: &'a Request, model_version: u32) -> Self {
         let options = request.command.options();
+        let rules = Rules::for_version(model_version);
         let timing = options.occurred_at.map_or(Timing::Decision, |occurred_at| Timing::Fact { occurred_at });
         let by = Attribution {
             actor: request.actor.as_ref(),
             qty_counts: options.tagged.qty_counts,
             deficit: if options.tagged.book_entry { request.command.deficit() } else { 0 },
             is_scoped: matches!(&request.command, Command::Qualified(it) if it.scope.is_some()),
+            within_launches: options.tagged.within_launches && rules.launch_units_tracked,
             reporter: options.tagged.reporter,
             recorded_reporter: options.tagged.reporter,
             order_reference: options.tagged.order_reference.as_ref(),
             ..Attribution::default()
         };
         let mut converter =
-            Converter { options, timing, key: request.key.map(|key| key.id), by, order: None };
+            Converter { options, rules, timing, key: request.key.map(|key| key.id), by, order: None };
         Self {
             op: converter.op(request.command.plain(), model_version),
             by: converter.by,
@@ -42,6 +44,7 @@ impl<'a> Operation<'a> {
 
 struct Converter<'a> {
     options: &'a CommandOptions,
+    rules: Rules,
     timing: Timing,
     key: Option<u128>,
     by: Attribution<'a>,
@@ -51,7 +54,7 @@ struct Converter<'a> {
 impl<'a> Converter<'a> {
     #[inline]
     fn op(&mut self, command: &'a Command, current: u32) -> Op<'a> {
-        let (rules, conditions) = (Rules::for_version(current), self.conditions());
+        let (rules, conditions) = (self.rules, self.conditions());
         match *command {
             // `apply` has already used the look-up, and handles the marker of a batch itself.
             Command::Tick | Command::ArchiveLookup(_) => Op::Tick,
@@ -123,7 +126,8 @@ impl<'a> Converter<'a> {
 
             Command::Reserve { hold, ttl_ms, allow_partial, ref owner, .. }
             | Command::ReserveSourced { hold, ttl_ms, allow_partial, ref owner, .. } => {
-                let request = HoldRequest { hold, ttl_ms, allow_partial, owner: owner.as_ref(), order: None };
+                let (expiry, owner) = (self.expiry(ttl_ms), owner.as_ref());
+                let request = HoldRequest { hold, ttl_ms, expiry, allow_partial, owner, order: None };
                 Op::Reserve(request, self.basket(command))
             }
             Command::Confirm { hold, ref lines, reacquire } => {
@@ -293,7 +297,10 @@ impl<'a> Converter<'a> {
             action => matches!(action, OrderAction::Place { .. }),
         };
         self.order = Some((id, is_immediate));
-        let place = |hold, fulfillment, reference| {
+        let refund_key =
+            self.options.tagged.refund_key.as_ref().filter(|_| self.rules.refunds_follow_provider);
+        let place = |hold: HoldRequest<'a>, fulfillment, reference| {
+            let hold = HoldRequest { expiry: self.expiry(hold.ttl_ms), ..hold };
             let mut basket = self.basket(command);
             basket.terms.reference = reference;
             let is_cart = command.cart().is_some();
@@ -334,7 +341,10 @@ impl<'a> Converter<'a> {
                     merge,
                 })
             }
-            OrderAction::Commit => OrderOp::Commit { refuses_short: checks.refuses_short },
+            OrderAction::Commit => OrderOp::Commit {
+                refuses_short: checks.refuses_short,
+                reacquire: self.rules.commits_reacquire && !self.options.tagged.no_reacquire,
+            },
             OrderAction::Pick { ref lines, ref cleared } => {
                 OrderOp::Pick(PickRequest { lines: lines.as_deref(), cleared, if_picked })
             }
@@ -357,9 +367,15 @@ impl<'a> Converter<'a> {
                 self.note(&request.reason, None);
                 OrderOp::Return(OrderReturn { request, sent_hash: None })
             }
-            OrderAction::Refund { ref payment } => OrderOp::PaymentRefunded(payment),
+            OrderAction::Refund { ref payment } if self.options.tagged.refund_failed => {
+                OrderOp::RefundFailed(Owed::Payment(payment.clone()), refund_key)
+            }
+            OrderAction::RefundLines { ref refund } if self.options.tagged.refund_failed => {
+                OrderOp::RefundFailed(Owed::Refund(refund.clone()), refund_key)
+            }
+            OrderAction::Refund { ref payment } => OrderOp::PaymentRefunded(payment, refund_key),
             OrderAction::RefundLines { ref refund } => {
-                OrderOp::RefundPaid(refund, self.options.tagged.refunded)
+                OrderOp::RefundPaid(refund, self.options.tagged.refunded, refund_key)
             }
         };
         Op::Order(id, op, self.conditions())
@@ -367,6 +383,17 @@ impl<'a> Converter<'a> {
 
     fn note(&mut self, reason: impl Into<Option<&'a Reason>>, reference: impl Into<Option<&'a Reference>>) {
         (self.by.reason, self.by.reference) = (reason.into(), reference.into());
+    }
+
+    const fn expiry(&self, ttl_ms: Option<u64>) -> Expiry {
+        let tagged = &self.options.tagged;
+        if !self.rules.default_deadlines || (ttl_ms.is_some() && !tagged.is_default_ttl) {
+            Expiry::Stated
+        } else if tagged.no_deadline {
+            Expiry::Never
+        } else {
+            Expiry::Default
+        }
     }
 
     /// A part of a hold needs an idempotency key, because a retry would otherwise apply twice.

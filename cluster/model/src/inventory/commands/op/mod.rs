@@ -19,7 +19,7 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::types::stores::fact::FactRef;
 use crate::{
     Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId,
-    EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
+    EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, Owed, PaymentId, Quantity,
     RefundId, Refusal, Reporter, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent,
     StoreId, Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
@@ -128,15 +128,22 @@ pub enum OrderOp<'a> {
     ReplaceLines(HoldId, Basket<'a>),
     Reroute(HoldId, Terms<'a>),
     Edit(OrderEdit<'a>),
-    Extend { ttl_ms: u64 },
+    Extend {
+        ttl_ms: u64,
+    },
     Pay(PaymentReport<'a>),
-    Commit { refuses_short: bool },
+    Commit {
+        refuses_short: bool,
+        reacquire: bool,
+    },
     Pick(PickRequest<'a>),
     Fulfil(FulfilRequest<'a>),
     Cancel(CancelRequest<'a>),
     Return(OrderReturn<'a>),
-    PaymentRefunded(&'a PaymentId),
-    RefundPaid(&'a RefundId, Option<Amount>),
+    /// This and the next two end with the key of the attempt, if the request names one.
+    PaymentRefunded(&'a PaymentId, Option<&'a RefundId>),
+    RefundPaid(&'a RefundId, Option<Amount>, Option<&'a RefundId>),
+    RefundFailed(Owed, Option<&'a RefundId>),
 }
 
 #[derive(Clone, Copy)]

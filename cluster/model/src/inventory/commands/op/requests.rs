@@ -121,10 +121,21 @@ impl Basket<'_> {
     }
 }
 
+/// Who decides the deadline of a new hold. It is no part of the request's content.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Expiry {
+    /// The caller does. Before model version 11, every deadline counts as stated.
+    Stated,
+    /// The cluster's default does, or that of a service if the request has a time to live.
+    Default,
+    Never,
+}
+
 #[derive(Clone, Copy)]
 pub struct HoldRequest<'a> {
     pub hold: HoldId,
     pub ttl_ms: Option<u64>,
+    pub expiry: Expiry,
     pub allow_partial: bool,
     pub owner: Option<&'a Owner>,
     pub order: Option<OrderId>,
@@ -137,7 +148,7 @@ impl<'a> HoldRequest<'a> {
         ttl_ms: Option<u64>,
         owner: Option<&'a Owner>,
     ) -> Self {
-        Self { hold, ttl_ms, allow_partial: false, owner, order: Some(order) }
+        Self { hold, ttl_ms, expiry: Expiry::Stated, allow_partial: false, owner, order: Some(order) }
     }
 }
 
@@ -175,6 +186,7 @@ pub struct OrderReturn<'a> {
     pub sent_hash: SentHash,
 }
 
+#[derive(Clone, Copy)]
 pub struct PaymentReport<'a> {
     pub payment: &'a PaymentId,
     pub outcome: PaymentOutcome,

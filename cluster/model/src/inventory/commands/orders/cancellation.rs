@@ -219,6 +219,7 @@ impl Inventory {
         if !is_expired && !request.no_refund {
             self.refund_deposits(step, by, ix);
         }
+        self.void_waiting_authorizations(step, by, ix);
         if let Some(content) = request.unpaid_hash(self.rules()) {
             self.change_order(ix, |order| {
                 order.extension.get_or_insert_default().cancellation = Some(content);

@@ -9,6 +9,7 @@ use crate::inventory::commands::money::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::money::sharing::{Share, share_amount};
 use crate::inventory::commands::op::requests::{Conditions, OrderEdit};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::slots::{OrderSlot, RowSlot};
 use crate::{
     Amount, Edit, EditId, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId, Refusal, WEIGHED,
@@ -26,6 +27,7 @@ impl Inventory {
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
         let content = self.content(edit);
         self.check_changeable(ix, conditions, order.progress().edited_lines())?;
+        self.check_edit_is_current(ix, conditions)?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) => self.plan_edit_refund(ix, amount)?,
             None => Vec::new(),
@@ -45,6 +47,20 @@ impl Inventory {
         }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// An edit restates all open units, so one that was prepared before those changed would bring back units that are gone. Another
+    /// edit changes the order's hold, but a cancellation and a hand-over change only its version.
+    fn check_edit_is_current(&self, ix: OrderSlot, conditions: Conditions) -> Result<(), Refusal> {
+        let order = self.orders.get(ix);
+        let has_ended_units =
+            |line: HoldLine| line.released > 0 || (line.confirmed > 0 && order.awaits_fulfillment());
+        let may_be_stale = self.holds.get(self.hold_of(ix)).lines.iter().any(has_ended_units)
+            || (conditions.hold.is_none() && !order.progress().edits.is_empty());
+        if may_be_stale && conditions.version.is_none() && self.rules().stale_requests_refused {
+            return Err(Refusal::VersionConflict { current_version: order.version() });
+        }
+        Ok(())
     }
 
     fn plan_edit_refund(&self, ix: OrderSlot, amount: Amount) -> Result<Vec<Share>, Refusal> {

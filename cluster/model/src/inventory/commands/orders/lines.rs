@@ -8,6 +8,7 @@ use crate::collections::btree::{map_of, set_of};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::holds::allowance::Excess;
+use crate::inventory::commands::holds::deadlines::NewDeadline;
 use crate::inventory::commands::holds::reserve::Claim;
 use crate::inventory::commands::op::content::{Content, NewLines, hash_of};
 use crate::inventory::commands::op::lines::merge;
@@ -191,15 +192,19 @@ impl Inventory {
             self.force_in_place(old, terms);
             return Ok(Success::unchanged(OutcomeRef::Order(ix), seq));
         }
-        let (owner, deadline) = (had.owner.clone(), had.deadline());
+        let (owner, deadline) = (had.owner.clone(), NewDeadline::of(had));
+        // An order that is unpaid again may have cancelled units.
+        let has_history = is_paid || !order.tagged.rare.revoked.is_empty();
         self.check_new_hold(step, hold)?;
         self.check_hold_limits(merged.len(), None)?;
         let mut claims = self.claims(&merged, Some(old))?;
-        if is_paid {
+        if has_history {
             self.with_history(old, &claims)?;
         }
         self.grant(step, terms, &mut claims, false)?;
-        let carried = if is_paid { Some(self.with_history(old, &claims)?) } else { None };
+        let carried = if has_history { Some(self.with_history(old, &claims)?) } else { None };
+        let has_grown = !is_paid && self.rules().stale_requests_refused && self.adds_units(old, &claims);
+        let exemptions = self.plan_exemptions(old);
         if is_paid {
             // The order's fulfilled and cancelled units move to the new hold, so the old one must not count them too.
             let open_only = |(row, qty)| HoldLine {
@@ -225,8 +230,12 @@ impl Inventory {
         )?;
         let ask = HoldRequest::for_order(id, hold, None, owner.as_ref());
         let new = self.make_hold(step, by, &ask, (content, deadline), &claims);
-        if let Some(lines) = carried {
-            self.commit(step, by, new);
+        if let Some(mut lines) = carried {
+            if is_paid {
+                self.commit(step, by, new);
+            } else {
+                lines = lines.into_iter().filter_map(without_sold_units).collect();
+            }
             self.change_hold(new, |hold| {
                 (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
             });
@@ -234,8 +243,13 @@ impl Inventory {
         if self.rules().edits_explained {
             explain_unchanged_lines(&mut step.records[first_record..]);
         }
-        self.change_order(ix, |order| order.hold = hold);
-        self.return_allowance(new);
+        self.change_order(ix, |order| {
+            order.hold = hold;
+            if has_grown {
+                order.tagged.rare.has_grown = true;
+            }
+        });
+        self.count_units(new, exemptions);
         debug_assert!(
             self.reserves_exactly(new, &merged),
             "the new hold reserves the new lines and no others"
@@ -278,6 +292,22 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
+    /// Whether `claims` have more of some item than the hold of an unpaid order, in any stores.
+    fn adds_units(&self, old: HoldSlot, claims: &[Claim]) -> bool {
+        let new = claims.iter().map(Claim::line).map(|line| (line.row, i128::from(line.granted)));
+        let old = self
+            .holds
+            .get(old)
+            .lines
+            .iter()
+            .map(|line| (line.row, -i128::from(line.granted - line.released)));
+        let mut changes = BTreeMap::new();
+        for (row, change) in new.chain(old) {
+            *changes.entry(self.final_item_of(row)).or_insert(0) += change;
+        }
+        changes.into_values().any(|change| change > 0)
+    }
+
     /// Records the kits among an order's new lines.
     pub(super) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
         let new = self.ordered_kits(items);
@@ -300,6 +330,12 @@ impl Inventory {
         let lines = Vec::from_iter(unavailable.map(short_line));
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
+}
+
+/// A line without the units that were handed over before payment, which the order's new lines restate.
+fn without_sold_units(line: HoldLine) -> Option<HoldLine> {
+    let (requested, granted) = (line.requested - line.confirmed, line.granted - line.confirmed);
+    (granted > 0).then_some(HoldLine { requested, granted, confirmed: 0, ..line })
 }
 
 /// The request's reason, such as `substitute`, is not true of a row on which `records` reserve as much as they release.

@@ -3,14 +3,15 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::holds::allowance::LaunchPlan;
+use crate::inventory::commands::holds::deadlines::NewDeadline;
 use crate::inventory::commands::op::content::OrderedLines;
-use crate::inventory::commands::op::requests::{Basket, HoldRequest, OrderRequest, Terms};
+use crate::inventory::commands::op::requests::{Basket, Expiry, HoldRequest, OrderRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
 use crate::inventory::tables::slots::{HoldSlot, OrderSlot};
 use crate::inventory::tables::undo::Undo;
-use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
+use crate::{OrderDetail, OrderEventKind, OrderStatus, Refusal};
 
 impl Inventory {
     pub(in crate::inventory::commands) fn place_order(
@@ -32,7 +33,10 @@ impl Inventory {
             self.check_expected_basket(*id, request.checks.expected, basket)?;
             self.check_new_hold(step, hold.hold)?;
             let (claims, launches) = self.claim_basket(step, hold, basket)?;
-            let made = (self.content(&OrderedLines(*id, basket)), self.order_deadline(hold.ttl_ms));
+            let made = (
+                self.content(&OrderedLines(*id, basket)),
+                self.new_deadline(hold, self.config.retention.unpaid_order_ms),
+            );
             self.make_hold(step, by, hold, made, &claims);
             (self.clock.last_seq.0, launches)
         };
@@ -42,12 +46,6 @@ impl Inventory {
             self.count_units(ix, launches);
         }
         Ok(success)
-    }
-
-    /// The default is no part of the request's content, so a retry is recognised after the setting has changed.
-    fn order_deadline(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
-        let default_ms = self.config.retention.unpaid_order_ms.min(self.config.max_ttl_ms);
-        self.deadline_of(ttl_ms.or((default_ms > 0).then_some(default_ms)))
     }
 
     /// Makes an open hold the hold of a new order. Its units stay reserved throughout. Returns the sequence number of the
@@ -82,9 +80,11 @@ impl Inventory {
             hold.lines = kept.map(without_released).collect();
             hold.order = ask.order;
             hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+            hold.terms.has_default_deadline &= ask.expiry == Expiry::Default;
         });
-        let may_set = |new: &ClusterTime| old_deadline.is_none_or(|old| old < *new);
-        if let Some(deadline) = self.checkout_deadline(ix, ask.ttl_ms).filter(may_set) {
+        let deadline = self.checkout_deadline(ix, ask);
+        let is_removed = ask.expiry == Expiry::Never && old_deadline.is_some();
+        if is_removed || deadline.at > old_deadline {
             self.set_deadline(step, by, ix, deadline);
         }
         Ok((place, launches))
@@ -121,13 +121,10 @@ impl Inventory {
     pub(in crate::inventory::commands) fn checkout_deadline(
         &self,
         cart: HoldSlot,
-        ttl_ms: Option<u64>,
-    ) -> Option<ClusterTime> {
-        if self.holds.get(cart).deadline().is_some() {
-            self.deadline_of(ttl_ms)
-        } else {
-            self.order_deadline(ttl_ms)
-        }
+        ask: &HoldRequest<'_>,
+    ) -> NewDeadline {
+        let has_deadline = self.holds.get(cart).deadline().is_some();
+        self.new_deadline(ask, if has_deadline { 0 } else { self.config.retention.unpaid_order_ms })
     }
 
     pub(in crate::inventory::commands) fn extend_order(

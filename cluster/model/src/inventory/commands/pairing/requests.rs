@@ -41,6 +41,10 @@ impl Inventory {
         if !self.rules().filed_reports {
             return self.fulfil(step, by, ix, request, conditions);
         }
+        let order = self.orders.get(ix);
+        if order.awaits_fulfillment() && !order.is_cleared_to_leave() && !request.taking.timing.is_fact() {
+            return Err(order.conflict());
+        }
         let first = step.records.len();
         let (mut file, mut report) =
             self.begin_request(DocumentSlot::Order(ix), Act::HandOver, by, request.taking.timing);

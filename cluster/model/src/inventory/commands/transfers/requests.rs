@@ -10,6 +10,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::requests::Shipment;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::terms::HoldTerms;
 use crate::inventory::tables::holds::{EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::slots::{RowSlot, TransferSlot};
@@ -59,6 +60,7 @@ impl Inventory {
             lines: [line].into_iter().collect(),
             kind: HoldKind::Reservation,
             is_forced: false,
+            terms: HoldTerms::default(),
         });
         let mut request = Transfer::shipped((id, content), (from, to), 0, seq);
         (request.tagged.requested, request.tagged.reference) = (Some(qty), by.reference.cloned());

@@ -107,7 +107,7 @@ pub struct OrderQuery<'a> {
     pub created_since: Option<UtcMillis>,
     /// This text occurs in the order's reference and owner.
     pub contains: Option<&'a SearchText>,
-    /// The order was committed without a payment, is still unpaid, and its buyer has some of its goods.
+    /// The buyer has some of the order's goods, and no money has arrived for it.
     pub payment_due: bool,
 }
 
@@ -247,11 +247,11 @@ impl Inventory {
                 OrderSelection::RefundDue => order.is_refund_due(),
                 OrderSelection::RefundHeld => order.has_held_refund(),
                 OrderSelection::Open => order.ended_at.is_none(),
-                OrderSelection::AwaitingFulfillment => order.awaits_fulfillment(),
+                OrderSelection::AwaitingFulfillment => order.is_cleared_to_leave(),
                 OrderSelection::ReadyToPick => {
-                    order.awaits_fulfillment() && self.can_be_picked(order, hold, &in_stores)
+                    order.is_cleared_to_leave() && self.can_be_picked(order, hold, &in_stores)
                 }
-                OrderSelection::Ready => order.ended_at.is_none() && is_ready(order),
+                OrderSelection::Ready => order.is_cleared_to_leave() && is_ready(order),
                 OrderSelection::Reroutable => searches.would_move(self, order, hold),
             };
         let has_line = self.line_test(query.stores, query.item, query.selection.is_open());

@@ -4,6 +4,7 @@
 
 pub mod expiry_index;
 pub mod lines;
+pub mod terms;
 
 use std::sync::{Mutex, MutexGuard};
 
@@ -14,6 +15,7 @@ use xxhash_rust::xxh3::xxh3_128;
 use self::expiry_index::ExpiryIndex;
 pub use self::expiry_index::HoldSortKey;
 pub use self::lines::{HoldLine, HoldLines};
+use self::terms::{HoldTerms, WaitingUnits};
 use super::clock::Clock;
 use super::digest::{self, DigestInput, DigestKind};
 use super::list_index::ListIndex;
@@ -109,12 +111,14 @@ pub struct Hold {
     /// The start of the hold's retention window, or 0 while it is open.
     pub ended_at: ClusterTime,
     pub lines: HoldLines,
-    /// A snapshot stores this and the following field apart from the hold, whose encoding predates them.
+    /// A snapshot stores this and the following fields apart from the hold, whose encoding predates them.
     #[serde(skip)]
     pub kind: HoldKind,
     /// Whether the caller has the goods of a line in hand, so that no line counts as short. Only an open reservation has this.
     #[serde(skip)]
     pub is_forced: bool,
+    #[serde(skip)]
+    pub terms: HoldTerms,
 }
 
 impl Identified for Hold {
@@ -221,6 +225,7 @@ impl Hold {
             .hash(DigestKind::Hold);
         let head = head.wrapping_add(Self::kind_digest(self.id, self.kind));
         let head = if self.is_forced { head.wrapping_add(Self::forced_digest(self.id)) } else { head };
+        let head = head.wrapping_add(self.terms.digest(self.id));
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
             let row = names(line.row);
             let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];
@@ -311,6 +316,7 @@ pub struct Holds {
     kept: SortedSet<HoldSortKey>,
     /// The number of ended holds by status: confirmed, released, expired.
     ended_as: [u64; 3],
+    pub waiting: WaitingUnits,
     /// See [`Self::ended_bytes`].
     ended_bytes: u64,
 }
@@ -367,6 +373,7 @@ impl Holds {
     fn add_to_indexes(&mut self, ix: HoldSlot) {
         self.mark_changed(ix);
         let hold = self.holds.get(ix);
+        self.waiting.add(hold);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] += 1;
             self.ended_bytes += hold.accounted_bytes();
@@ -393,6 +400,7 @@ impl Holds {
     fn remove_from_indexes(&mut self, ix: HoldSlot) {
         self.mark_changed(ix);
         let hold = self.holds.get(ix);
+        self.waiting.remove(hold);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] -= 1;
             self.ended_bytes -= hold.accounted_bytes();

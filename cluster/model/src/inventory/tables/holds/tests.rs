@@ -23,6 +23,7 @@ fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
         ended_at: ClusterTime(0),
         lines: rows.iter().map(line).collect(),
         is_forced: false,
+        terms: HoldTerms::default(),
         kind: HoldKind::Reservation,
     }
 }

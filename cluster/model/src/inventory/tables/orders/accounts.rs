@@ -24,13 +24,66 @@ impl Order {
             || self.standing_refunds().filter(|known| known.payment == payment.id).map(|known| known.amount);
         let claimed =
             amounts().flatten().fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
-        let rest =
-            |paid: Amount| Amount::new(paid.minor_units().saturating_sub(claimed), paid.currency()).ok();
         Account {
             payment: &payment.id,
-            rest: payment.amount.and_then(rest),
+            rest: payment.amount.map(|paid| paid.less(claimed)),
             has_unpriced: amounts().any(|amount| amount.is_none()),
         }
+    }
+
+    /// What a payment brought, less the refunds that have been paid from it.
+    pub fn unrefunded(&self, payment: &Payment) -> Option<Amount> {
+        let paid = self.refunds().iter().filter(|it| it.payment == payment.id && !it.is_due());
+        let refunded =
+            paid.filter_map(|it| it.amount).fold(0, |sum: u64, it| sum.saturating_add(it.minor_units()));
+        payment.amount.map(|amount| amount.less(refunded))
+    }
+
+    /// The refunds that draw on a payment and have not been paid, oldest first.
+    pub fn unpaid_refunds(&self, payment: &PaymentId) -> Vec<Owed> {
+        let unpaid = self.refunds().iter().filter(|it| it.payment == *payment && it.is_due());
+        unpaid.map(|it| Owed::Refund(it.id.clone())).collect()
+    }
+
+    /// The payment that `owed` is, or draws on.
+    pub fn payment_of(&self, owed: &Owed) -> Option<&Payment> {
+        let id = match owed {
+            Owed::Payment(id) => id,
+            Owed::Refund(id) => &self.refund(id)?.payment,
+        };
+        self.payment(id).map(|known| &known.payment)
+    }
+
+    pub fn amount_of(&self, owed: &Owed) -> Option<Amount> {
+        match owed {
+            Owed::Payment(id) => self.payment(id)?.payment.amount,
+            Owed::Refund(id) => self.refund(id)?.amount,
+        }
+    }
+
+    /// Whether a refund has yet to be paid, even if it is held or withdrawn.
+    pub fn is_unpaid(&self, owed: &Owed) -> bool {
+        match owed {
+            Owed::Payment(id) => {
+                self.payment(id).is_some_and(|it| it.payment.state == PaymentState::RefundDue)
+            }
+            Owed::Refund(id) => self.refund(id).is_some_and(Refund::is_due),
+        }
+    }
+
+    /// Whether a refund is of money that has not arrived. A whole payment does not wait, because its authorization can be voided.
+    pub fn awaits_capture(&self, owed: &Owed) -> bool {
+        matches!(owed, Owed::Refund(_))
+            && !self.tagged.rare.uncaptured.is_empty()
+            && self.payment_of(owed).is_some_and(|payment| self.is_uncaptured(&payment.id))
+    }
+
+    /// Whether a refund must be paid now. The feed has announced exactly these as due.
+    pub fn is_payable(&self, owed: &Owed) -> bool {
+        self.is_unpaid(owed)
+            && !self.tagged.withdrawn.contains(owed)
+            && !self.is_suspended(owed)
+            && !self.awaits_capture(owed)
     }
 
     /// The accounts that refunds draw on, in turn: the final payment, and then the deposits, the newest first.

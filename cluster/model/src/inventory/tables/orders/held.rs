@@ -14,6 +14,8 @@ pub enum RefundHold {
     Dismissed,
     /// Other refunds have taken its place: those of an amount that a person has stated, or of all that was paid.
     Replaced(Option<Amount>),
+    /// Its payment has brought no money.
+    Revoked,
 }
 
 impl Order {
@@ -88,7 +90,7 @@ impl Order {
             refund.lines = self.paid_for(&refund).to_vec();
             match self.hold_of_refund(&refund) {
                 None | Some(RefundHold::Released) => shown.refunds.push(refund),
-                Some(RefundHold::Dismissed | RefundHold::Replaced(_)) => {
+                Some(RefundHold::Dismissed | RefundHold::Replaced(_) | RefundHold::Revoked) => {
                     shown.tagged.withdrawn_refunds.push(refund);
                 }
                 Some(RefundHold::Held(cause)) => {

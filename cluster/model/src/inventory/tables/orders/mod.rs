@@ -3,6 +3,7 @@
 //! The order and expiry commands change it. This file has the stored order.
 
 pub mod accounts;
+pub mod attempts;
 pub mod claims;
 pub mod held;
 pub mod rare;
@@ -170,6 +171,11 @@ impl Order {
             shown.tagged.reported.clone_from(&self.tagged.rare.reported);
             shown.tagged.refund_causes.clone_from(&self.tagged.rare.refund_causes);
             shown.tagged.weights.clone_from(&self.tagged.rare.weights);
+            shown.tagged.uncaptured.clone_from(&self.tagged.rare.uncaptured);
+            shown.tagged.revoked.clone_from(&self.tagged.rare.revoked);
+            shown.tagged.lacks_payment = !self.tagged.rare.revoked.is_empty() && !self.is_captured();
+            // An immediate order keeps the time, because that is when its goods were sold.
+            shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
             self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {
@@ -196,6 +202,22 @@ impl Order {
         self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len() + self.suspended_count()
     }
 
+    /// Whether somebody has to act on a due refund. One of an open order's authorization waits for the capture.
+    pub fn has_refund_to_pay(&self) -> bool {
+        let is_waiting = || !self.is_undone() && !self.tagged.rare.uncaptured.is_empty();
+        let has_payable = || {
+            let captured = self.refunds().iter().filter(|it| it.is_due() && !self.is_uncaptured(&it.payment));
+            let payments = self.payments.iter().map(|known| Owed::Payment(known.payment.id.clone()));
+            payments.chain(captured.map(|it| Owed::Refund(it.id.clone()))).any(|owed| self.is_payable(&owed))
+        };
+        self.is_refund_due() && (!is_waiting() || has_payable())
+    }
+
+    /// Whether the order has ended, and none of its goods have left with it.
+    pub const fn is_undone(&self) -> bool {
+        matches!(self.status, OrderStatus::Cancelled | OrderStatus::Expired)
+    }
+
     pub fn is_deferred(&self) -> bool {
         self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
     }
@@ -203,6 +225,18 @@ impl Order {
     /// Whether the order has committed units.
     pub fn awaits_fulfillment(&self) -> bool {
         self.status == OrderStatus::Committed || (self.status == OrderStatus::Paid && self.is_deferred())
+    }
+
+    /// Whether a store may hand its committed units over.
+    pub fn is_cleared_to_leave(&self) -> bool {
+        self.awaits_fulfillment() && !self.tagged.rare.is_withheld
+    }
+
+    /// Follows a payment or a commit, which takes the place of a payment that was revoked.
+    pub fn clear_to_leave(&mut self) {
+        if self.tagged.rare.is_withheld {
+            self.tagged.rare.is_withheld = false;
+        }
     }
 
     /// The accepted payments that have not been charged back.
@@ -223,16 +257,30 @@ impl Order {
             .filter(|payment| payment.state == PaymentState::Accepted)
     }
 
+    /// Whether a payment has bought the order, although it may be only authorized.
     pub fn is_paid(&self) -> bool {
         self.final_payments().next().is_some()
+    }
+
+    /// Whether the money of that payment has arrived.
+    pub fn is_captured(&self) -> bool {
+        self.final_payments().any(|payment| !self.is_uncaptured(&payment.id))
+    }
+
+    pub fn is_uncaptured(&self, payment: &PaymentId) -> bool {
+        self.tagged.rare.if_allocated().is_some_and(|rare| rare.uncaptured.contains(payment))
+    }
+
+    pub fn is_revoked(&self, payment: &PaymentId) -> bool {
+        self.tagged.rare.revoked.contains(payment)
     }
 
     /// Whether the buyer has goods of this order, whose hold is `hold`, and has not paid for them.
     pub fn is_payment_due(&self, hold: &Hold) -> bool {
         let returned =
             self.returns().iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
-        matches!(self.status, OrderStatus::Committed | OrderStatus::Fulfilled)
-            && !self.is_paid()
+        matches!(self.status, OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled)
+            && !self.is_captured()
             && hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
     }
 
@@ -271,6 +319,19 @@ impl Order {
 
     pub fn refund(&self, id: &RefundId) -> Option<&Refund> {
         self.refunds().iter().find(|known| known.id == *id)
+    }
+
+    pub fn refund_mut(&mut self, id: &RefundId) -> Option<&mut Refund> {
+        self.detail.as_mut()?.refunds.iter_mut().find(|known| known.id == *id)
+    }
+
+    pub fn payment_mut(&mut self, id: &PaymentId) -> Option<&mut Payment> {
+        self.payments.iter_mut().map(|known| &mut known.payment).find(|payment| payment.id == *id)
+    }
+
+    /// Starts the retention window of an ended order again, after a change at the time `now`.
+    pub fn renew_retention(&mut self, now: ClusterTime) {
+        self.ended_at = self.ended_at.map(|_| now);
     }
 
     /// The content hash and the order event of a part. Refunds share their ids with cancellations that owe nothing.
@@ -320,6 +381,7 @@ impl Order {
     fn accounted_bytes(&self) -> u64 {
         let parts =
             self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
+        let parts = parts + self.tagged.rare.attempts.len();
         let extension = self.extension.as_ref().map_or(0, |it| {
             let progress = it.progress.as_ref().map_or(0, |progress| {
                 192 + progress.metadata.bytes() + 128 * (progress.edits.len() + progress.cancellations.len())

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
+use super::attempts::RefundAttempt;
 use super::held::RefundHold;
 use crate::codec::tagged::tagged;
 use crate::{EditId, ItemId, Line, Owed, PaymentId, RefundCause, RefundId, Reported, RowKey, StoreId};
@@ -36,6 +37,22 @@ tagged! {
         12 => pub kept_unpaid: Option<(StoreId, u64)>,
         /// The lines that edits have weighed, each with its weight.
         13 => pub weights: Vec<(EditId, Line)>,
+        /// Whether an item's total has risen while the order was unpaid, so that a payment may be for fewer units.
+        14 => pub has_grown: bool,
+        /// The payments that are authorized and not captured.
+        15 => pub uncaptured: Vec<PaymentId>,
+        /// The captured payments whose amount is that of their authorization, because no success has stated one.
+        16 => pub authorized_amounts: Vec<PaymentId>,
+        /// The payments that have brought no money after all.
+        17 => pub revoked: Vec<PaymentId>,
+        /// The payments that bought the order, and became deposits when another of its payments was revoked.
+        18 => pub former_finals: Vec<PaymentId>,
+        /// Whether a payment was revoked after some goods had left, and neither a payment nor a commit has followed.
+        19 => pub is_withheld: bool,
+        /// The earlier keys of refunds, oldest first.
+        20 => pub attempts: Vec<RefundAttempt>,
+        /// The refunds that have shrunk to 0.
+        21 => pub settled: Vec<RefundId>,
     }
 }
 

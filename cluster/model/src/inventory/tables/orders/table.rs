@@ -20,6 +20,7 @@ pub struct Orders {
     by_status: [u64; OrderStatus::Committed as usize + 1],
     open: u64,
     refund_held: u64,
+    refund_to_pay: u64,
     /// The orders with a refund due, in creation order. A rule needs them, and `lists` is current only between entries.
     refund_due: BTreeSet<(u64, OrderSlot)>,
     /// The orders that have a reference, by its hash and then in creation order.
@@ -94,6 +95,7 @@ impl Orders {
         self.by_status[order.status as usize] += 1;
         self.open += u64::from(order.ended_at.is_none());
         self.refund_held += u64::from(order.has_held_refund());
+        self.refund_to_pay += u64::from(order.has_refund_to_pay());
         self.unpaid.add(ix, order);
         self.refund_due.extend(order.is_refund_due().then_some((order.made_seq, ix)));
         if let Some(at) = order.retention_start() {
@@ -108,6 +110,7 @@ impl Orders {
         self.by_status[order.status as usize] -= 1;
         self.open -= u64::from(order.ended_at.is_none());
         self.refund_held -= u64::from(order.has_held_refund());
+        self.refund_to_pay -= u64::from(order.has_refund_to_pay());
         self.unpaid.remove(ix, order);
         self.refund_due.remove(&(order.made_seq, ix));
         if let Some(at) = order.retention_start() {
@@ -170,8 +173,9 @@ impl Orders {
         self.refund_held
     }
 
+    /// The number of orders for which [`Order::has_refund_to_pay`] holds.
     pub fn refund_due_count(&self) -> u64 {
-        self.refund_due.len() as u64
+        self.refund_to_pay
     }
 
     /// A copy of the orders without the indexes, for a snapshot of the state.

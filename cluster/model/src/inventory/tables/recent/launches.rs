@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::codec::tagged::tagged;
+use crate::collections::btree::set_of;
 use crate::inventory::tables::catalog::Components;
-use crate::{HoldId, ItemId, Owner};
+use crate::{HoldId, ItemId, Launch, Owner};
 
 tagged! {
     /// The launch counters of one cart or order. They stay in memory when it is archived.
@@ -24,10 +25,17 @@ tagged! {
         2 => pub item: Option<ItemId>,
         /// The stocked items in one unit: the item itself, or the components of a kit as it was ordered.
         3 => pub parts: Components,
-        /// The units that count against the limit, which is at least 1.
+        /// The units that count against the limit. With none, the record only says which units a late payment may take again.
         4 => pub counted: u64,
         /// The units that are forced, or older than the launch.
         5 => pub exempt: u64,
+    }
+}
+
+impl LaunchBasket {
+    /// The owner under whom `units` are totalled. Nobody becomes an owner of a launch without counted units.
+    fn owner_of(&self, units: &LaunchUnits) -> Option<Owner> {
+        self.owner.clone().filter(|_| units.counted > 0)
     }
 }
 
@@ -38,14 +46,14 @@ struct OwnerTotal {
     baskets: BTreeSet<u128>,
 }
 
-/// The totals by launch and owner. Neither has an entry without units.
+/// The totals by launch and owner. Neither has an entry without records.
 #[derive(Default)]
 pub struct LaunchTotals(BTreeMap<u64, BTreeMap<Option<Owner>, OwnerTotal>>);
 
 impl LaunchTotals {
     pub(super) fn add(&mut self, id: u128, basket: &LaunchBasket) {
         for units in &basket.units {
-            let total = self.0.entry(units.launch).or_default().entry(basket.owner.clone()).or_default();
+            let total = self.0.entry(units.launch).or_default().entry(basket.owner_of(units)).or_default();
             total.counted = total.counted.wrapping_add(units.counted);
             total.baskets.insert(id);
         }
@@ -54,11 +62,12 @@ impl LaunchTotals {
     pub(super) fn remove(&mut self, id: u128, basket: &LaunchBasket) {
         for units in &basket.units {
             let Some(owners) = self.0.get_mut(&units.launch) else { continue };
-            let Some(total) = owners.get_mut(&basket.owner) else { continue };
+            let owner = basket.owner_of(units);
+            let Some(total) = owners.get_mut(&owner) else { continue };
             total.counted = total.counted.wrapping_sub(units.counted);
             total.baskets.remove(&id);
             if total.baskets.is_empty() {
-                owners.remove(&basket.owner);
+                owners.remove(&owner);
             }
             if owners.is_empty() {
                 self.0.remove(&units.launch);
@@ -75,12 +84,25 @@ impl LaunchTotals {
         self.0.get(&launch).map_or(0, |owners| owners.len() - usize::from(owners.contains_key(&None))) as u64
     }
 
-    pub fn counted(&self, launch: u64, owner: &Owner) -> u64 {
-        self.total(launch, owner).map_or(0, |total| total.counted)
+    /// Like [`Self::owner_count`], with the owners that only the launches of merged items have.
+    pub fn all_owner_count(&self, launch: &Launch) -> u64 {
+        let merged = launch.merged.iter().filter_map(|id| self.0.get(id)).flat_map(BTreeMap::keys).flatten();
+        let others = set_of(merged.filter(|owner| self.total(launch.id, owner).is_none()));
+        self.owner_count(launch.id) + others.len() as u64
     }
 
-    pub fn baskets_of(&self, launch: u64, owner: &Owner) -> Vec<u128> {
-        self.total(launch, owner).map_or_else(Vec::new, |total| total.baskets.iter().copied().collect())
+    pub fn counted(&self, launch: &Launch, owner: &Owner) -> u64 {
+        let totals = launch.ids().filter_map(|id| self.total(id, owner));
+        totals.fold(0, |sum, total| sum.saturating_add(total.counted))
+    }
+
+    pub fn baskets_of(&self, launch: &Launch, owner: &Owner) -> Vec<u128> {
+        launch
+            .ids()
+            .filter_map(|id| self.total(id, owner))
+            .flat_map(|total| &total.baskets)
+            .copied()
+            .collect()
     }
 
     pub fn baskets(&self, launch: u64) -> impl Iterator<Item = u128> {
