@@ -327,12 +327,14 @@ class BatchCommandDeleteGroup(TypedDict):
 
 
 class BatchCommandRefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+    """Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
     """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
+    failed: ReadOnly[NotRequired[bool]]
+    """Whether the refund has failed at the payment provider. It is then due again, under a new key."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
@@ -342,6 +344,11 @@ class BatchCommandRefundOrder(TypedDict):
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+    refundKey: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """
+    The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+    payout that of its current one.
+    """
 
 
 class BatchCommandExtendOrder(TypedDict):
@@ -368,6 +375,8 @@ class BatchCommandCommitOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["commitOrder"]]
     orderId: ReadOnly[OrderId | UUID]
+    reacquire: ReadOnly[NotRequired[bool | None]]
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 class BatchCommandRerouteOrder(TypedDict):
@@ -429,7 +438,7 @@ class BatchCommandReverseChargeback(TypedDict):
 
 
 class BatchCommandReleaseRefund(TypedDict):
-    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+    """Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
     """The amount to refund in its place, in minor units. It requires `currency`."""
@@ -447,7 +456,7 @@ class BatchCommandReleaseRefund(TypedDict):
 
 
 class BatchCommandDismissRefund(TypedDict):
-    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+    """Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -455,9 +464,9 @@ class BatchCommandDismissRefund(TypedDict):
     op: ReadOnly[Literal["dismissRefund"]]
     orderId: ReadOnly[OrderId | UUID]
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
-    """A deposit that is held as a whole, and so has no `refundId`."""
+    """A payment that is held or due as a whole, and so has no `refundId`."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
-    """One of the order's `heldRefunds`."""
+    """One of the order's `heldRefunds` or `refunds`."""
 
 
 class BatchCommandTransfer(TypedDict):
@@ -733,6 +742,8 @@ class CommitOrder(TypedDict):
     """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
+    reacquire: ReadOnly[NotRequired[bool | None]]
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 class Component(TypedDict):
@@ -752,7 +763,10 @@ class Confirm(TypedDict):
     holdId: ReadOnly[HoldId | UUID]
     """The hold to confirm."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: ReadOnly[NotRequired[Quantity | None]]
@@ -1126,16 +1140,19 @@ class NewTransfer(TypedDict):
 
 
 class PayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
+    """Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
-    """The amount in the currency's minor units. It requires `currency`."""
+    """The amount in the currency's minor units of ISO 4217. It requires `currency`."""
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
     """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    """
+    The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+    So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
+    """
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
@@ -1144,12 +1161,12 @@ class PayOrder(TypedDict):
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: ReadOnly[NotRequired[bool]]
+    """With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one."""
+    outcome: ReadOnly[Literal["PENDING", "AUTHORIZED", "SUCCEEDED", "FAILED", "REVOKED"]]
     """
-    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount.
+    `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a
+    declined attempt. `REVOKED` says that an authorization or a success has brought no money after all.
     """
-    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
-    """`SUCCEEDED` or `FAILED`."""
     partial: ReadOnly[NotRequired[bool]]
     """
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
@@ -1158,7 +1175,7 @@ class PayOrder(TypedDict):
     paymentId: ReadOnly[PaymentId | UUID]
     """The payment provider's id for the payment."""
     reacquire: ReadOnly[NotRequired[bool | None]]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 class PickLine(TypedDict):
@@ -1218,33 +1235,40 @@ class ReceiveTransfer(TypedDict):
 
 
 class RefundDismissal(TypedDict):
-    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+    """Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
-    """A deposit that is held as a whole, and so has no `refundId`."""
+    """A payment that is held or due as a whole, and so has no `refundId`."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
-    """One of the order's `heldRefunds`."""
+    """One of the order's `heldRefunds` or `refunds`."""
 
 
 class RefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+    """Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
     """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
+    failed: ReadOnly[NotRequired[bool]]
+    """Whether the refund has failed at the payment provider. It is then due again, under a new key."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+    refundKey: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """
+    The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+    payout that of its current one.
+    """
 
 
 class RefundRelease(TypedDict):
-    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+    """Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
     """The amount to refund in its place, in minor units. It requires `currency`."""
@@ -1305,6 +1329,8 @@ class Reserve(TypedDict):
     """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: ReadOnly[NotRequired[bool]]
     """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    expires: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the hold has no deadline."""
     force: ReadOnly[NotRequired[bool]]
     """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
@@ -1316,7 +1342,7 @@ class Reserve(TypedDict):
     qty: ReadOnly[Quantity]
     """The number of units to reserve."""
     ttlSeconds: ReadOnly[NotRequired[int | None]]
-    """The time to live in seconds. If absent, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 class Sale(TypedDict):
@@ -1393,6 +1419,8 @@ class BatchCommandReserve(TypedDict):
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
+    expires: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the hold has no deadline."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
@@ -1407,7 +1435,7 @@ class BatchCommandReserve(TypedDict):
     number, because it cannot be erased.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
-    """The time to live in seconds. Without it, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 class BatchCommandReplaceHoldLines(TypedDict):
@@ -1434,7 +1462,10 @@ class BatchCommandConfirm(TypedDict):
     holdId: ReadOnly[HoldId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -1526,10 +1557,12 @@ class BatchCommandPlaceOrder(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
     """The basket that was priced, whatever its stores. Another basket is refused with 409."""
+    expires: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the order has no deadline."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
-    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    """`DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
@@ -1546,7 +1579,10 @@ class BatchCommandPlaceOrder(TypedDict):
     """The caller's labels, which the order keeps."""
     op: ReadOnly[Literal["placeOrder"]]
     orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
-    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    """
+    The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+    the same cart returns the same order.
+    """
     owner: ReadOnly[NotRequired[Owner | UUID | None]]
     """
     The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone
@@ -1561,8 +1597,8 @@ class BatchCommandPlaceOrder(TypedDict):
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
     """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
+    How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+    `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
     """
 
 
@@ -1588,7 +1624,10 @@ class BatchCommandReplaceOrderLines(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the order's `version`."""
+    """
+    If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
+    cancellation, a fulfillment or another edit.
+    """
     lines: ReadOnly[Sequence[SourcedLineBody]]
     """The lines that the order reserves afterwards."""
     liveOnly: ReadOnly[NotRequired[bool]]
@@ -1600,16 +1639,19 @@ class BatchCommandReplaceOrderLines(TypedDict):
 
 
 class BatchCommandPayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
+    """Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once."""
 
     amountMinor: ReadOnly[NotRequired[int | None]]
-    """The amount in the currency's minor units. It requires `currency`."""
+    """The amount in the currency's minor units of ISO 4217. It requires `currency`."""
     currency: ReadOnly[NotRequired[Currency | None]]
     """The currency of the amount."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
     """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    """
+    The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+    So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
+    """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
     """
@@ -1619,14 +1661,14 @@ class BatchCommandPayOrder(TypedDict):
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: ReadOnly[NotRequired[bool]]
-    """
-    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount.
-    """
+    """With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one."""
     op: ReadOnly[Literal["payOrder"]]
     orderId: ReadOnly[OrderId | UUID]
-    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
-    """`SUCCEEDED` or `FAILED`."""
+    outcome: ReadOnly[Literal["PENDING", "AUTHORIZED", "SUCCEEDED", "FAILED", "REVOKED"]]
+    """
+    `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a
+    declined attempt. `REVOKED` says that an authorization or a success has brought no money after all.
+    """
     partial: ReadOnly[NotRequired[bool]]
     """
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
@@ -1635,7 +1677,7 @@ class BatchCommandPayOrder(TypedDict):
     paymentId: ReadOnly[PaymentId | UUID]
     """The payment provider's id for the payment."""
     reacquire: ReadOnly[NotRequired[bool | None]]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 class BatchCommandCancelOrder(TypedDict):
@@ -2004,7 +2046,10 @@ class ConfirmHold(TypedDict):
     force: ReadOnly[NotRequired[bool]]
     """Whether the sale may take blocked units."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -2066,6 +2111,8 @@ class NewHold(TypedDict):
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: ReadOnly[NotRequired[bool]]
     """Whether several stores may share a group line that no single store can supply."""
+    expires: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the hold has no deadline."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     lines: ReadOnly[Sequence[SourcedLineBody]]
@@ -2078,7 +2125,7 @@ class NewHold(TypedDict):
     number, because it cannot be erased.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
-    """The time to live in seconds. Without it, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 class NewHoldLines(TypedDict):
@@ -2114,10 +2161,12 @@ class PlaceOrder(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: ReadOnly[NotRequired[Sequence[ExpectedLine] | None]]
     """The basket that was priced, whatever its stores. Another basket is refused with 409."""
+    expires: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the order has no deadline."""
     fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
-    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    """`DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the order's new hold. Without it, one is generated."""
     ifShort: ReadOnly[NotRequired[Literal["REFUSE", "ACCEPT"] | None]]
@@ -2132,7 +2181,10 @@ class PlaceOrder(TypedDict):
     metadata: ReadOnly[NotRequired[Metadata | None]]
     """The caller's labels, which the order keeps."""
     orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
-    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    """
+    The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+    the same cart returns the same order.
+    """
     owner: ReadOnly[NotRequired[Owner | UUID | None]]
     """
     The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone
@@ -2147,8 +2199,8 @@ class PlaceOrder(TypedDict):
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
     """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
+    How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+    `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
     """
 
 
@@ -2173,7 +2225,10 @@ class ReplaceOrderLines(TypedDict):
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the order's `version`."""
+    """
+    If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
+    cancellation, a fulfillment or another edit.
+    """
     lines: ReadOnly[Sequence[SourcedLineBody]]
     """The lines that the order reserves afterwards."""
     liveOnly: ReadOnly[NotRequired[bool]]

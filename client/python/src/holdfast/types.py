@@ -955,6 +955,8 @@ class Payment(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
+    captured: NotRequired[bool | None]
+    """False while it is only authorized. If it is `REFUND_DUE`, void it instead of refunding it. Otherwise absent."""
     cause: NotRequired[str | None]
     """
     Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`,
@@ -972,7 +974,7 @@ class Payment(TypedDict):
     paymentId: str
     """The payment provider's id for the payment."""
     status: str
-    """`FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`."""
+    """`FAILED`, `AUTHORIZED`, `ACCEPTED`, `REFUND_DUE`, `REFUNDED` or `REVOKED`."""
 
 
 PaymentId: TypeAlias = str
@@ -1104,6 +1106,11 @@ class Refund(TypedDict):
     The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines
     either, it refunds the rest of the payment.
     """
+    captured: NotRequired[bool | None]
+    """
+    False while its payment is only authorized. Do not send it then: capture that much less, or void the authorization.
+    Otherwise absent.
+    """
     currency: NotRequired[str | None]
     """The currency of `amountMinor` or `maxAmountMinor`."""
     idempotencyKey: NotRequired[str | None]
@@ -1128,23 +1135,30 @@ RefundId: TypeAlias = str
 
 @final
 class RefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+    """Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required."""
 
     amountMinor: NotRequired[int | None]
     """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
+    failed: NotRequired[bool]
+    """Whether the refund has failed at the payment provider. It is then due again, under a new key."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     paymentId: NotRequired[PaymentId | None]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: NotRequired[RefundId | None]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+    refundKey: NotRequired[RefundId | None]
+    """
+    The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+    payout that of its current one.
+    """
 
 
 @final
 class RefundRelease(TypedDict):
-    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+    """Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required."""
 
     amountMinor: NotRequired[int | None]
     """The amount to refund in its place, in minor units. It requires `currency`."""
@@ -1259,6 +1273,8 @@ class Reserve(TypedDict):
     """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    expires: NotRequired[bool | None]
+    """With `false`, the hold has no deadline."""
     force: NotRequired[bool]
     """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
     holdId: NotRequired[HoldId | None]
@@ -1270,7 +1286,7 @@ class Reserve(TypedDict):
     qty: Quantity
     """The number of units to reserve."""
     ttlSeconds: NotRequired[int | None]
-    """The time to live in seconds. If absent, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 @final
@@ -2407,12 +2423,14 @@ class BatchCommandDeleteGroup(TypedDict):
 
 @final
 class BatchCommandRefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+    """Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required."""
 
     amountMinor: NotRequired[int | None]
     """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
+    failed: NotRequired[bool]
+    """Whether the refund has failed at the payment provider. It is then due again, under a new key."""
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
@@ -2422,6 +2440,11 @@ class BatchCommandRefundOrder(TypedDict):
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: NotRequired[RefundId | None]
     """One of the order's `refunds` or `withdrawnRefunds`."""
+    refundKey: NotRequired[RefundId | None]
+    """
+    The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+    payout that of its current one.
+    """
 
 
 @final
@@ -2450,6 +2473,8 @@ class BatchCommandCommitOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["commitOrder"]
     orderId: OrderId
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 @final
@@ -2516,7 +2541,7 @@ class BatchCommandReverseChargeback(TypedDict):
 
 @final
 class BatchCommandReleaseRefund(TypedDict):
-    """Makes a held refund due. Exactly one of `refundId` and `paymentId` is required."""
+    """Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required."""
 
     amountMinor: NotRequired[int | None]
     """The amount to refund in its place, in minor units. It requires `currency`."""
@@ -2535,7 +2560,7 @@ class BatchCommandReleaseRefund(TypedDict):
 
 @final
 class BatchCommandDismissRefund(TypedDict):
-    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+    """Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
@@ -2543,9 +2568,9 @@ class BatchCommandDismissRefund(TypedDict):
     op: Literal["dismissRefund"]
     orderId: OrderId
     paymentId: NotRequired[PaymentId | None]
-    """A deposit that is held as a whole, and so has no `refundId`."""
+    """A payment that is held or due as a whole, and so has no `refundId`."""
     refundId: NotRequired[RefundId | None]
-    """One of the order's `heldRefunds`."""
+    """One of the order's `heldRefunds` or `refunds`."""
 
 
 @final
@@ -2929,6 +2954,8 @@ class CommitOrder(TypedDict):
     """What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 @final
@@ -2950,7 +2977,10 @@ class Confirm(TypedDict):
     holdId: HoldId
     """The hold to confirm."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
@@ -3811,7 +3841,7 @@ class OrderEvent(TypedDict):
     `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
     `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`,
-    `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`.
+    `ORDER_CHARGED_BACK`, `ORDER_REFUND_WITHDRAWN`, `ORDER_PAYMENT_AUTHORIZED`, `ORDER_PAYMENT_REVOKED` or `ORDER_REFUND_FAILED`.
     """
     lines: NotRequired[list[OrderUnits]]
     """
@@ -3840,16 +3870,19 @@ class OrderEvent(TypedDict):
 
 @final
 class PayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
+    """Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once."""
 
     amountMinor: NotRequired[int | None]
-    """The amount in the currency's minor units. It requires `currency`."""
+    """The amount in the currency's minor units of ISO 4217. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
     """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: NotRequired[HoldId | None]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    """
+    The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+    So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
+    """
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
     What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
@@ -3858,12 +3891,12 @@ class PayOrder(TypedDict):
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: NotRequired[bool]
+    """With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one."""
+    outcome: Literal["PENDING", "AUTHORIZED", "SUCCEEDED", "FAILED", "REVOKED"]
     """
-    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount.
+    `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a
+    declined attempt. `REVOKED` says that an authorization or a success has brought no money after all.
     """
-    outcome: Literal["SUCCEEDED", "FAILED"]
-    """`SUCCEEDED` or `FAILED`."""
     partial: NotRequired[bool]
     """
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
@@ -3872,7 +3905,7 @@ class PayOrder(TypedDict):
     paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 PeriodReport = TypedDict(
@@ -4114,14 +4147,14 @@ Record: TypeAlias = Movement | OrderEvent
 
 @final
 class RefundDismissal(TypedDict):
-    """Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required."""
+    """Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required."""
 
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     paymentId: NotRequired[PaymentId | None]
-    """A deposit that is held as a whole, and so has no `refundId`."""
+    """A payment that is held or due as a whole, and so has no `refundId`."""
     refundId: NotRequired[RefundId | None]
-    """One of the order's `heldRefunds`."""
+    """One of the order's `heldRefunds` or `refunds`."""
 
 
 @final
@@ -4670,6 +4703,8 @@ class BatchCommandReserve(TypedDict):
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    expires: NotRequired[bool | None]
+    """With `false`, the hold has no deadline."""
     holdId: NotRequired[HoldId | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
@@ -4684,7 +4719,7 @@ class BatchCommandReserve(TypedDict):
     number, because it cannot be erased.
     """
     ttlSeconds: NotRequired[int | None]
-    """The time to live in seconds. Without it, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 @final
@@ -4713,7 +4748,10 @@ class BatchCommandConfirm(TypedDict):
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -4810,10 +4848,12 @@ class BatchCommandPlaceOrder(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
     """The basket that was priced, whatever its stores. Another basket is refused with 409."""
+    expires: NotRequired[bool | None]
+    """With `false`, the order has no deadline."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
-    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    """`DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till."""
     holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
@@ -4830,7 +4870,10 @@ class BatchCommandPlaceOrder(TypedDict):
     """The caller's labels, which the order keeps."""
     op: Literal["placeOrder"]
     orderId: NotRequired[OrderId | None]
-    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    """
+    The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+    the same cart returns the same order.
+    """
     owner: NotRequired[Owner | None]
     """
     The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone
@@ -4845,8 +4888,8 @@ class BatchCommandPlaceOrder(TypedDict):
     """
     ttlSeconds: NotRequired[int | None]
     """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
+    How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+    `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
     """
 
 
@@ -4873,7 +4916,10 @@ class BatchCommandReplaceOrderLines(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the order's `version`."""
+    """
+    If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
+    cancellation, a fulfillment or another edit.
+    """
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]
@@ -4886,16 +4932,19 @@ class BatchCommandReplaceOrderLines(TypedDict):
 
 @final
 class BatchCommandPayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
+    """Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once."""
 
     amountMinor: NotRequired[int | None]
-    """The amount in the currency's minor units. It requires `currency`."""
+    """The amount in the currency's minor units of ISO 4217. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
     """The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`."""
     holdId: NotRequired[HoldId | None]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    """
+    The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+    So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
+    """
     idempotencyKey: NotRequired[str | None]
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
     """
@@ -4905,14 +4954,14 @@ class BatchCommandPayOrder(TypedDict):
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     merge: NotRequired[bool]
-    """
-    Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    amount.
-    """
+    """With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one."""
     op: Literal["payOrder"]
     orderId: OrderId
-    outcome: Literal["SUCCEEDED", "FAILED"]
-    """`SUCCEEDED` or `FAILED`."""
+    outcome: Literal["PENDING", "AUTHORIZED", "SUCCEEDED", "FAILED", "REVOKED"]
+    """
+    `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a
+    declined attempt. `REVOKED` says that an authorization or a success has brought no money after all.
+    """
     partial: NotRequired[bool]
     """
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
@@ -4921,7 +4970,7 @@ class BatchCommandPayOrder(TypedDict):
     paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
+    """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
 @final
@@ -5358,7 +5407,10 @@ class ConfirmHold(TypedDict):
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
-    """What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409."""
+    """
+    What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
+    `occurredAt` or `force`, they are always sold.
+    """
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
     occurredAt: NotRequired[str | None]
@@ -5520,6 +5572,8 @@ class NewHold(TypedDict):
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    expires: NotRequired[bool | None]
+    """With `false`, the hold has no deadline."""
     holdId: NotRequired[HoldId | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     lines: list[SourcedLineBody]
@@ -5532,7 +5586,7 @@ class NewHold(TypedDict):
     number, because it cannot be erased.
     """
     ttlSeconds: NotRequired[int | None]
-    """The time to live in seconds. Without it, the hold never expires."""
+    """The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies."""
 
 
 @final
@@ -5611,7 +5665,7 @@ class Order(TypedDict):
     paidAt: NotRequired[str | None]
     """When the payment that is not `partial` was accepted, in RFC 3339."""
     paymentDue: NotRequired[bool]
-    """True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent."""
+    """True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent."""
     payments: list[Payment]
     """The order's payments, in the order in which they were first reported."""
     ready: NotRequired[list[ReadyStore]]
@@ -5636,7 +5690,10 @@ class Order(TypedDict):
     withdrawnPayments: NotRequired[list[str]]
     """The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Empty if there are none."""
     withdrawnRefunds: NotRequired[list[Refund]]
-    """The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Empty if there are none."""
+    """
+    The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there
+    are none.
+    """
 
 
 @final
@@ -5683,10 +5740,12 @@ class PlaceOrder(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     expectedLines: NotRequired[list[ExpectedLine] | None]
     """The basket that was priced, whatever its stores. Another basket is refused with 409."""
+    expires: NotRequired[bool | None]
+    """With `false`, the order has no deadline."""
     fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
-    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    """`DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till."""
     holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
     ifShort: NotRequired[Literal["REFUSE", "ACCEPT"] | None]
@@ -5701,7 +5760,10 @@ class PlaceOrder(TypedDict):
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
     orderId: NotRequired[OrderId | None]
-    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    """
+    The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+    the same cart returns the same order.
+    """
     owner: NotRequired[Owner | None]
     """
     The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone
@@ -5716,8 +5778,8 @@ class PlaceOrder(TypedDict):
     """
     ttlSeconds: NotRequired[int | None]
     """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
+    How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+    `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
     """
 
 
@@ -5753,7 +5815,10 @@ class ReplaceOrderLines(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the order's `version`."""
+    """
+    If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
+    cancellation, a fulfillment or another edit.
+    """
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]

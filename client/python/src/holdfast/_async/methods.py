@@ -306,7 +306,8 @@ class AsyncMethods(AsyncBase):
     async def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
         """Reserves all lines or none.
 
-        A line names a store or a group. Without `ttlSeconds` the hold never expires.
+        A line names a store or a group. The hold gets the cluster's default deadline, unless it has
+        `ttlSeconds` or `expires` is false.
         """
         call = write("POST", "/holds", body, idempotency_key, {"holdId": "H"})
         return await self._send(types.Hold, call)
@@ -353,7 +354,10 @@ class AsyncMethods(AsyncBase):
     async def confirm(
         self, hold_id: Id, body: inputs.ConfirmHold | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
-        """Sells a whole hold, or only the given lines."""
+        """Sells a whole hold, or only the given lines.
+
+        It is refused if the goods are gone, unless it has `occurredAt` or `force`.
+        """
         call = write("POST", route("/holds/{}/confirm", hold_id), body, idempotency_key)
         return await self._send(types.Hold, call)
 
@@ -485,7 +489,8 @@ class AsyncMethods(AsyncBase):
         """Replaces an unpaid order's lines, or moves the open units of a paid or committed deferred order
         to other stores.
 
-        With an `editId`, it may also substitute, add or remove open units, and make a refund due.
+        With an `editId`, it may also substitute, add or remove open units, and make a refund due. An
+        edit needs `ifVersion` after a cancellation, a fulfillment or another edit.
         """
         call = write("PUT", route("/orders/{}/lines", order_id), body, idempotency_key, {"holdId": "H"})
         return await self._send(types.Order, call)
@@ -510,9 +515,10 @@ class AsyncMethods(AsyncBase):
     async def pay_order(
         self, order_id: Id, body: inputs.PayOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
-        """Reports a payment's result.
+        """Passes on a payment provider's report, in any order.
 
-        Check its status in the response: `REFUND_DUE` means that nothing was sold for it.
+        Check the payment's status in the response: `REFUND_DUE` means that it bought nothing, so refund
+        it, or void it if `captured` is false.
         """
         call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
@@ -560,7 +566,7 @@ class AsyncMethods(AsyncBase):
     async def refund_order(
         self, order_id: Id, body: inputs.RefundOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
-        """Records that a due refund has been paid.
+        """Records that a due refund has been paid, or with `failed` that it is due again under a new key.
 
         For one without an amount, `amountMinor` says how much, up to its `maxAmountMinor`.
         """
@@ -586,14 +592,14 @@ class AsyncMethods(AsyncBase):
     async def release_refund(
         self, order_id: Id, body: inputs.RefundRelease, *, idempotency_key: Id | None = None
     ) -> types.Order:
-        """Makes one of the order's `heldRefunds` due, or `amountMinor` in its place."""
+        """Makes a held or dismissed refund due, or `amountMinor` in its place."""
         call = write("POST", route("/orders/{}/held-refunds/release", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def dismiss_refund(
         self, order_id: Id, body: inputs.RefundDismissal, *, idempotency_key: Id | None = None
     ) -> types.Order:
-        """Decides that one of the order's `heldRefunds` is not owed."""
+        """Withdraws a refund that is held or due, because it is not owed."""
         call = write("POST", route("/orders/{}/held-refunds/dismiss", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 

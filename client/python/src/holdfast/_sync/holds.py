@@ -9,7 +9,13 @@ from holdfast import inputs, types
 from holdfast._core.calls import Id, route, write
 from holdfast._core.values import id_text
 from holdfast._sync.methods import Methods
-from holdfast.errors import HoldfastError, InvalidRequestError, OutcomeUnknownError, RefusedError
+from holdfast.errors import (
+    ConflictError,
+    HoldfastError,
+    InvalidRequestError,
+    OutcomeUnknownError,
+    RefusedError,
+)
 from holdfast.ids import new_hold_id
 
 _logger = logging.getLogger("holdfast")
@@ -24,10 +30,10 @@ class Holds(Methods):
         """Holds stock for a block of code: confirms the hold if the block succeeds, and releases it if not.
 
         A hold that the block has confirmed or handed to an order is left as it is. The block's own
-        error always propagates; if the release fails too, that is added to it as a note. Set `ttlSeconds`, so
-        that the units return even if this process dies.
+        error always propagates; if the release fails too, that is added to it as a note.
 
         Raises:
+            InsufficientStockError: The goods are gone, as when a till has sold them. The hold is released.
             HoldExpiredError: The hold expired before the block ended, so its units were not sold.
             ConflictError: The hold was released (`hold_released`), so its units were not sold.
         """
@@ -55,6 +61,8 @@ class Holds(Methods):
                 error.ids = {"holdId": hold_id}
                 if isinstance(error, OutcomeUnknownError):
                     error._advice = f"the block has run, so only confirm {hold_id}"
+                elif isinstance(error, ConflictError) and error.code not in _NOTHING_TO_RELEASE:
+                    self._release_after(error, hold_id)
                 raise
 
     def _end_hold(self, hold_id: Id, action: str) -> types.Hold:

@@ -10,7 +10,7 @@ class Orders(Methods):
     def place_order(self, body: inputs.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
         """Places an order for `lines`, or for the cart `fromHoldId`.
 
-        Without `ttlSeconds` it never expires, unless the cluster sets a default.
+        A second checkout of one cart returns the same order, because the cluster derives its id.
         """
-        prefixes = {"orderId": "O"} if body.get("fromHoldId") else {"orderId": "O", "holdId": "H"}
+        prefixes = {} if body.get("fromHoldId") else {"orderId": "O", "holdId": "H"}
         return self._send(types.Order, write("POST", "/orders", body, idempotency_key, prefixes))
