@@ -6,7 +6,9 @@ use crate::wire::macros::open_responses;
 use crate::wire::route::{ADMIN, families};
 
 /// What each model version after the lowest served one changes. The length makes a new version fail to compile without its summary.
-const SUMMARIES: [&str; (MODEL_VERSION - LOWEST_SERVED_VERSION) as usize] = ["Receipts raise no notices."];
+const SUMMARIES: [&str; (MODEL_VERSION - LOWEST_SERVED_VERSION) as usize] = [
+    "A checkout is right without options. Payments can be authorized, captured and revoked, and refunds can fail. Receipts raise no notices.",
+];
 
 /// The changelog's statements on each model version, one a line, each after its version and a space. A test keeps them equal to the
 /// changelog, which is not part of this crate's package.

@@ -194,6 +194,9 @@ open_responses! {
         /// True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         payment_due: bool,
+        /// True if its remaining units must not leave until it is paid or committed, because a payment was revoked. Otherwise absent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        withheld: bool,
     }
 }
 
@@ -307,6 +310,7 @@ impl<'a> From<&'a OrderView> for Order {
                 .collect(),
             has_other_stores: false,
             payment_due: order.detail.is_some() && order.is_payment_due(),
+            withheld: order.detail.as_ref().is_some_and(|detail| detail.tagged.is_withheld),
             cancellations: progress.cancellations.iter().map(OrderCancellation::from).collect(),
             ready: progress.ready.iter().map(ready).collect(),
             reroute_group_id: progress.rerouting.as_ref().map(|rerouting| rerouting.group.to_string()),

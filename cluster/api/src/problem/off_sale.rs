@@ -41,11 +41,10 @@ impl Problem {
                 let detail = "the basket differs from expectedLines, so nothing was ordered; read it again and show the buyer its new price";
                 Self { detail: detail.to_owned(), ..self }.with("cause", "LINES_CHANGED")
             }
-            Refusal::OrderConflict { order, state: OrderStatus::Placed | OrderStatus::Committed }
-                if inventory
-                    .order(*order)
-                    .and_then(|it| it.detail)
-                    .is_some_and(|it| it.tagged.lacks_payment) =>
+            Refusal::OrderConflict { order, state }
+                if inventory.order(*order).and_then(|it| it.detail).is_some_and(|it| {
+                    it.tagged.is_withheld || (*state == OrderStatus::Placed && it.tagged.lacks_payment)
+                }) =>
             {
                 self.caused_by(
                     "PAYMENT_REVOKED",

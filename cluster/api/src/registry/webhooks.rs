@@ -101,7 +101,10 @@ pub fn describe_refund_webhook(document: &mut Document) {
         ),
         ("currency", nullable(string("The amount's ISO 4217 currency code."))),
     ];
-    let whole = object("A payment to refund in full.", &[&payment[..], &amount[..]].concat());
+    let mut whole = object("A payment to refund in full.", &[&payment[..], &amount[..]].concat());
+    let captured =
+        "False if the payment is only authorized: void it instead of refunding it. Otherwise absent.";
+    whole["properties"]["captured"] = json!({"type": "boolean", "description": captured});
     let part_of = document.define("RefundedPayment", object("A payment to refund in part.", &payment));
     let units = json!(document.written.subschema_for::<OrderUnits>());
     let part = [
@@ -124,14 +127,16 @@ pub fn describe_refund_webhook(document: &mut Document) {
     let message =
         document.define("RefundMessage", json!({"description": "A refund that is due.", "oneOf": kinds}));
     let key = "The refund's `idempotencyKey` if it has one, and otherwise the `paymentId` or `refundId`, escaped as ASCII. \
-               Deduplicate by it.";
+               Deduplicate by it, and send it as `refundKey` if the refund fails later.";
+    let recorded = "The refund is recorded as paid. If it had no amount, a JSON body may state `amountMinor` and `currency`. \
+                    A void for a cancelled order is not recorded: report the provider's outcome, `REVOKED`.";
     let operation = json!({
         "operationId": "refundDue", "summary": "Refund a payment or a part of it", "tags": ["Orders"], "security": [],
         "description": "Posted to `--refund-url` at least once for each refund that is due. The request is not signed.",
         "parameters": [header("Idempotency-Key", true, key)],
         "requestBody": body(&message),
         "responses": {
-            "2XX": {"description": "The refund is recorded as paid. If it had no amount, a JSON body may state `amountMinor` and `currency`."},
+            "2XX": {"description": recorded},
             "default": {"description": RETRIED},
         },
     });

@@ -273,5 +273,7 @@ tagged! {
         10 => pub revoked: Vec<PaymentId>,
         /// Whether a payment was revoked, and no other has paid for the order.
         11 => pub lacks_payment: bool,
+        /// Whether its remaining units must stay in their stores until it is paid or committed, because a payment was revoked.
+        12 => pub is_withheld: bool,
     }
 }

@@ -40,14 +40,16 @@ impl Inventory {
         });
         let order = self.orders.get(ix);
         let Some(payment) = order.payment(id).map(|known| known.payment.clone()) else { return };
+        let whole = Owed::Payment(id.clone());
         match payment.state {
             PaymentState::Accepted if order.progress().deposits.contains(id) => {
                 self.emit_order_event(step, by, ix, OrderEventKind::PartlyPaid, Some(&payment));
             }
             PaymentState::Accepted if !order.is_undone() => self.mark_paid(step, by, ix, &payment),
-            // It was recorded as voided, but the capture came first.
+            // Its void was sent or recorded, but the capture came first.
+            PaymentState::RefundDue if order.is_payable(&whole) => self.owe_again(step, by, ix, &whole),
             PaymentState::Refunded if order.refunds().iter().all(|refund| refund.payment != *id) => {
-                self.owe_again(step, by, ix, &Owed::Payment(id.clone()));
+                self.owe_again(step, by, ix, &whole);
             }
             _ => self.raise_version(ix),
         }

@@ -173,6 +173,7 @@ impl Order {
             shown.tagged.weights.clone_from(&self.tagged.rare.weights);
             shown.tagged.uncaptured.clone_from(&self.tagged.rare.uncaptured);
             shown.tagged.revoked.clone_from(&self.tagged.rare.revoked);
+            shown.tagged.is_withheld = self.tagged.rare.is_withheld && self.awaits_fulfillment();
             shown.tagged.lacks_payment = !self.tagged.rare.revoked.is_empty() && !self.is_captured();
             // An immediate order keeps the time, because that is when its goods were sold.
             shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
