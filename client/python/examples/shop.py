@@ -1,10 +1,10 @@
 """A click-and-collect shop. It stores nothing itself, so any number of copies can run."""
 
-import logging
 import os
 import threading
 import time
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
+from itertools import chain
 from typing import Any
 
 import provider
@@ -14,14 +14,13 @@ import holdfast
 from holdfast import types
 
 STORE = os.environ.get("SHOP_STORE", "Leeds")
-TTL_SECONDS = int(os.environ.get("SHOP_TTL_SECONDS", "900"))
-CHANNEL = f"shop-{STORE}"
 PRICES = {"KETTLE": 2500, "LAMP": 4000}
 CART_ENDED = ("unknown_hold", "hold_expired", "hold_released", "hold_confirmed", "hold_of_order")
-MESSAGES = {"insufficient_stock": "We cannot sell that many.", "totals_changed": "Your cart has changed."}
+MESSAGES = {"insufficient_stock": "We cannot sell that many.", "hold_expired": "Your cart has expired."}
 CAUSES = {
     "NOT_STARTED": "{itemId} goes on sale at {startsAt}.",
     "OWNER_LIMIT": "{itemId} is limited to {limit} per customer.",
+    "PAYMENT_REVOKED": "The payment has failed. Hand nothing over until the buyer has paid again.",
 }
 
 
@@ -37,17 +36,13 @@ client = holdfast.Client.from_env()
 app = Server(int(os.environ.get("SHOP_PORT", "8000")), explain)
 
 
-def basket(request: Request) -> list[types.ExpectedLine]:
-    return [{"itemId": item, "qty": qty} for item in PRICES if (qty := request.fields.number(item))]
-
-
 def price(lines: Iterable[Mapping[str, Any]], quantity: str = "qty") -> int:
     return sum(PRICES[line["itemId"]] * int(line[quantity]) for line in lines)
 
 
-def our_orders(status: str) -> Iterator[types.Order]:
-    orders = client.orders(status=status, store_id=STORE)
-    return (it for it in orders if (it.get("metadata") or {}).get("channel") == CHANNEL)
+def our_payments(order: types.Order) -> list[types.Payment]:
+    """Leaves out the payments that a till or another shop has taken."""
+    return [it for it in order["payments"] if it["paymentId"].startswith(provider.ID_PREFIX)]
 
 
 @app.route("GET /")
@@ -62,9 +57,10 @@ def products(request: Request) -> Response:
 
 @app.route("POST /cart")
 def set_cart(request: Request) -> Response:
-    if not (wanted := basket(request)):
+    wanted = {item: request.fields.number(item) for item in PRICES}
+    lines = [types.SourcedLineBody(storeId=STORE, itemId=it, qty=qty) for it, qty in wanted.items() if qty]
+    if not lines:
         raise HttpError(400, "Choose at least one item.")
-    lines = [types.SourcedLineBody(storeId=STORE, itemId=it["itemId"], qty=it["qty"]) for it in wanted]
     new_id = request.fields.get("new") or holdfast.new_hold_id()  # From the form: two clicks make one cart.
     buyer = request.cookies.get("buyer", new_id.replace("H-", "B-", 1))  # A real shop uses the account's id.
     try:
@@ -72,75 +68,73 @@ def set_cart(request: Request) -> Response:
     except holdfast.RefusedError as error:
         if error.code not in CART_ENDED:
             raise
-        cart = client.hold({"holdId": new_id, "lines": lines, "ttlSeconds": TTL_SECONDS, "owner": buyer})
-    shown = {line["itemId"]: line["reserved"] for line in cart["lines"]}
+        cart = client.hold({"holdId": new_id, "lines": lines, "owner": buyer})
+    shown = each("<p>{}: {}", [(line["itemId"], line["reserved"]) for line in cart["lines"]])
     label = f"Check out for £{price(cart['lines'], 'reserved') / 100:.2f}"
-    response = page("{}{}", each("<p>{}: {}", shown.items()), button(label, "/checkout", shown))
+    response = page("{}{}", shown, button(label, "/checkout", {}))
     return response.with_cookie("cart", cart["holdId"]).with_cookie("buyer", buyer)
 
 
 @app.route("POST /checkout")
 def check_out(request: Request) -> Response:
-    cart_id, lines = request.cookies["cart"], basket(request)
-    order = client.place_order(
-        {
-            "orderId": cart_id.replace("H-", "O-", 1),  # One order for each cart, however often this runs.
-            "fromHoldId": cart_id,
-            "expectedLines": lines,  # What the buyer saw, and what we charge for.
-            "fulfillment": "DEFERRED",
-            "ttlSeconds": TTL_SECONDS,
-            "metadata": {"channel": CHANNEL},
-        }
-    )
+    return ask_for_payment(client.place_order({"fromHoldId": request.cookies["cart"]}))
+
+
+@app.route("POST /pay")
+def pay_again(request: Request) -> Response:
+    return ask_for_payment(client.get_order(request.fields["id"]))
+
+
+def ask_for_payment(order: types.Order) -> Response:
     if order["status"] != "PLACED":
         return redirect(f"/order?id={order['orderId']}")
-    metadata = {"orderId": order["orderId"], "lines": lines}
-    return redirect(provider.create_payment(order["orderId"], price(lines), app.url, metadata))
-
-
-def report_payment(report: provider.Message) -> types.Order:
-    order = client.pay_order(
-        report["metadata"]["orderId"],
-        {
-            "paymentId": report["id"],
-            "outcome": report["outcome"],
-            "amountMinor": report.get("amount"),
-            "currency": "GBP" if "amount" in report else None,
-            "expectedLines": report["metadata"]["lines"],
-            "merge": True,  # Reports may arrive in any order.
-            "reacquire": True,  # A late payment buys the goods if they are still there.
-        },
+    ended = sum(it["status"] != "FAILED" for it in order["payments"])
+    key = f"{order['orderId']}-{ended}"  # Two clicks make one payment.
+    return redirect(
+        provider.create_payment(key, price(order["lines"], "reserved"), app.url, order["orderId"])
     )
-    if report["outcome"] == "SUCCEEDED" and order["status"] == "PLACED":
-        return client.cancel_order(order["orderId"])  # The payment bought nothing, so free what is left.
-    return order
 
 
-@app.route("GET /return")
-def return_page(request: Request) -> Response:
-    order = report_payment(provider.verify(request.fields["report"].encode(), request.fields["signature"]))
-    return redirect(f"/order?id={order['orderId']}")
+def pass_on(report: provider.Message) -> types.Order:
+    order_id, payment_id, outcome = report["orderId"], report["id"], report["outcome"]
+    order = client.pay_order(
+        order_id,
+        {"paymentId": payment_id, "outcome": outcome, "amountMinor": report["amount"], "currency": "GBP"},
+    )
+    if not (refund := report.get("refund")):
+        return order
+    sent: types.RefundOrder = refund["metadata"]
+    if not sent or any(it["refundId"] == refund["id"] for it in order["refunds"]):  # Staff have made it.
+        new: types.NewRefund = {"refundId": refund["id"], "amountMinor": refund["amount"], "currency": "GBP"}
+        order = client.request_refund(order_id, {**new, "paymentId": payment_id, "paid": True})
+        sent = {"refundId": refund["id"]}
+    if refund["failed"]:
+        return client.refund_order(order_id, {**sent, "failed": True, "amountMinor": None, "currency": None})
+    return client.refund_order(order_id, sent) if "refundKey" in sent else order
+
+
+def refresh(payment_id: str) -> types.Order:
+    """Passes on all that the provider knows of a payment, without waiting for its webhooks."""
+    return [pass_on(report) for report in provider.reports(payment_id)][-1]
 
 
 @app.route("POST /webhook")
 def webhook(request: Request) -> Response:
-    report = provider.verify(request.body, request.headers.get("signature", ""))
-    order = report_payment(report)
-    if (refund := report.get("refund")) and refund["by"] == "staff":
-        pay_refunds(order)  # Holdfast cannot tell what is left while a refund without an amount is due.
-        body: types.NewRefund = {"refundId": refund["id"], "amountMinor": refund["amount"], "currency": "GBP"}
-        try:
-            client.request_refund(order["orderId"], {**body, "paymentId": report["id"], "paid": True})
-        except holdfast.ConflictError as error:  # Say, the whole payment is recorded as refunded already.
-            logging.warning("the refund %s is not recorded: %s", refund["id"], error)
+    pass_on(provider.verify(request.body, request.headers.get("signature", "")))
     return Response()
+
+
+@app.route("GET /return")
+def return_page(request: Request) -> Response:
+    return redirect(f"/order?id={refresh(request.fields['id'])['orderId']}")
 
 
 @app.route("GET /order")
 def order_page(request: Request) -> Response:
     order = client.get_order(request.fields["id"])
     payments = each("<p>Payment {} {}", [(it["status"], it.get("cause", "")) for it in order["payments"]])
-    action = button("Cancel", "/cancel", {"id": order["orderId"]}) if order["status"] == "PAID" else ""
+    label = {"PLACED": "Pay", "COMMITTED": "Cancel", "PAID": "Cancel"}.get(order["status"])
+    action = button(label, f"/{label.lower()}", {"id": order["orderId"]}) if label else ""
     return page("<h1>Order {}</h1>\n{}{}", order["status"], payments, action)
 
 
@@ -151,41 +145,82 @@ def cancel(request: Request) -> Response:
 
 @app.route("GET /counter")
 def counter(request: Request) -> Response:
-    ids = [order["orderId"] for order in our_orders("AWAITING_FULFILLMENT")]
+    orders = client.orders(status="AWAITING_FULFILLMENT", store_id=STORE)
+    ids = [order["orderId"] for order in orders if our_payments(order)]
     return page("<h1>To collect</h1>\n{}", each("{}", [[button(it, "/collect", {"id": it})] for it in ids]))
 
 
 @app.route("POST /collect")
 def collect(request: Request) -> Response:
+    for payment in our_payments(client.get_order(request.fields["id"])):
+        if payment["status"] == "AUTHORIZED":
+            settle(payment["paymentId"])
     client.fulfil_order(request.fields["id"], {"fulfillmentId": "collection"})
     return redirect("/counter")
 
 
-def pay_refunds(order: types.Order) -> None:
-    """Pays first and records second. After a crash in between, the key stops a second payout."""
-    for payment in order["payments"]:
-        if payment["status"] == "REFUND_DUE":
-            provider.refund(payment.get("idempotencyKey") or payment["paymentId"], payment["paymentId"], None)
-            client.refund_order(order["orderId"], {"paymentId": payment["paymentId"]})
-    for refund in order["refunds"]:
-        if refund["status"] == "REFUND_DUE":
-            stated, key = refund.get("amountMinor"), refund.get("idempotencyKey") or refund["refundId"]
-            amount = price(refund["lines"]) if stated is None and refund["lines"] else stated
-            paid = provider.refund(key, refund["paymentId"], amount)
-            client.refund_order(
-                order["orderId"],
-                {"refundId": refund["refundId"], "amountMinor": stated or paid, "currency": "GBP"},
-            )
+def due_refunds(order: types.Order, payment_id: str) -> list[types.Refund]:
+    return [it for it in order["refunds"] if (it["paymentId"], it["status"]) == (payment_id, "REFUND_DUE")]
 
 
-def poll_refunds() -> None:
+def amount_of(refund: types.Refund) -> int:
+    if (stated := refund.get("amountMinor")) is not None:
+        return stated
+    rest = refund.get("maxAmountMinor") or 0
+    return min(price(refund["lines"]), rest) if refund["lines"] else rest
+
+
+def capture_or_void(order: types.Order, payment: types.Payment) -> provider.Message:
+    refunds = due_refunds(order, payment["paymentId"])
+    amount = (payment.get("amountMinor") or 0) - sum(map(amount_of, refunds))
+    if payment["status"] == "REFUND_DUE" or amount <= 0:
+        return provider.void(payment["paymentId"])
+    unpriced = [amount_of(it) for it in refunds if it.get("amountMinor") is None]
+    if len(unpriced) > 1 or order["status"] == "CANCELLED":
+        amount += sum(unpriced)  # A smaller capture would not settle these, so they are refunded afterwards.
+    return provider.capture(payment["paymentId"], amount)
+
+
+def settle(payment_id: str) -> None:
+    """Captures or voids an authorization, or pays the next refund of a payment."""
+    order = refresh(payment_id)  # The provider may have paid a refund that Holdfast still lists as due.
+    [payment] = [it for it in order["payments"] if it["paymentId"] == payment_id]
+    if payment.get("captured") is False:
+        pass_on(capture_or_void(order, payment))
+    elif payment["status"] == "REFUND_DUE":
+        key = payment.get("idempotencyKey") or payment_id
+        metadata: types.RefundOrder = {"paymentId": payment_id, "refundKey": key}
+        pass_on(provider.refund(key, payment_id, payment.get("amountMinor") or 0, metadata))
+    elif refund := next(iter(due_refunds(order, payment_id)), None):
+        key, amount = refund.get("idempotencyKey") or refund["refundId"], amount_of(refund)
+        metadata = {
+            "refundId": refund["refundId"],
+            "refundKey": key,
+            "amountMinor": amount,
+            "currency": "GBP",
+        }
+        if amount:
+            pass_on(provider.refund(key, payment_id, amount, metadata))
+        else:
+            client.refund_order(order["orderId"], metadata)
+
+
+def needs_settling(order: types.Order, payment: types.Payment) -> bool:
+    if payment["status"] == "AUTHORIZED":  # It waits for the collection, which a store may report itself.
+        return order["status"] == "CANCELLED" or bool(order.get("paymentDue"))
+    return payment["status"] == "REFUND_DUE" or bool(due_refunds(order, payment["paymentId"]))
+
+
+def poll() -> None:
     while True:
         with logged_errors():
-            for order in our_orders("REFUND_DUE"):
-                with logged_errors():  # One failure must not hold up the other orders.
-                    pay_refunds(order)
+            refunds = client.orders(status="REFUND_DUE", store_id=STORE)
+            for order in chain(refunds, client.orders(payment_due=True, store_id=STORE)):
+                for payment in (it for it in our_payments(order) if needs_settling(order, it)):
+                    with logged_errors():  # One failure must not hold up the other payments.
+                        settle(payment["paymentId"])
         time.sleep(1)
 
 
-threading.Thread(target=poll_refunds, daemon=True).start()
+threading.Thread(target=poll, daemon=True).start()
 app.run()
