@@ -1,6 +1,7 @@
 package io.holdfast;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.error.ConflictException;
 import io.holdfast.error.HoldfastException;
 import io.holdfast.error.InvalidRequestException;
 import io.holdfast.error.OutcomeUnknownException;
@@ -48,7 +49,8 @@ final class HoldScope {
       }
       throw error instanceof HoldfastException failure
           ? failure.identify(failure.idempotencyKey(), Map.of("holdId", body.holdId())) : new CompletionException(error);
-    });
+    }).exceptionallyCompose(error -> Caller.unwrap(error) instanceof ConflictException conflict && !hasCode(conflict, ENDED)
+        ? abort(error) : CompletableFuture.failedFuture(error));
   }
 
   /** Never fails: the error of a release is added to the cause as a suppressed exception. */

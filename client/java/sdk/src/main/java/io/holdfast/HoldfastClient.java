@@ -157,7 +157,8 @@ public class HoldfastClient extends BlockingMethods implements AutoCloseable {
 
   /**
    * Holds stock while an action runs: confirms the hold if the action returns, and releases it if it throws. A hold that the action
-   * has confirmed or handed to an order is left as it is. Set {@code ttlSeconds}, so that the units return if this process dies.
+   * has confirmed or handed to an order is left as it is. If the goods are gone when the action returns, the hold is released
+   * and {@code InsufficientStockException} is thrown.
    */
   public <T, E extends Exception> T withHold(NewHold body, HoldAction<T, E> action) throws E {
     var scope = new HoldScope(async(), body);

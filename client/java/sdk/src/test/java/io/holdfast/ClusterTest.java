@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.error.BatchAbortedException;
 import io.holdfast.error.CursorAheadException;
 import io.holdfast.error.ForbiddenException;
+import io.holdfast.error.InsufficientStockException;
 import io.holdfast.error.NotFoundException;
 import io.holdfast.error.TlsException;
 import io.holdfast.error.VersionConflictException;
@@ -32,11 +34,14 @@ import io.holdfast.model.NewSubscription;
 import io.holdfast.model.NewTally;
 import io.holdfast.model.NewTransfer;
 import io.holdfast.model.Order;
+import io.holdfast.model.PayOrder;
 import io.holdfast.model.PlaceOrder;
 import io.holdfast.model.Receive;
+import io.holdfast.model.RefundOrder;
 import io.holdfast.model.ResetMessage;
 import io.holdfast.model.Row;
 import io.holdfast.model.RowsOfStoreQuery;
+import io.holdfast.model.Sale;
 import io.holdfast.model.SaleCommand;
 import io.holdfast.model.SourcedLineBody;
 import io.holdfast.model.StocktakePosting;
@@ -70,6 +75,49 @@ class ClusterTest {
   @AfterAll
   static void close() {
     CLIENT.close();
+  }
+
+  @Test
+  void aCartBecomesOneOrderWhoseGoodsStayReservedAfterItsPayment() {
+    Hold cart = CLIENT.hold(two);
+    assertEquals(900_000, cart.expiresInMs());
+    var checkout = PlaceOrder.builder().fromHoldId(cart.holdId()).build();
+    String id = CLIENT.placeOrder(checkout).orderId();
+    assertEquals(id, CLIENT.placeOrder(checkout).orderId());
+    assertEquals("PAID", report(id, "p1", PayOrder.Outcome.SUCCEEDED).status());
+    assertEquals(2, CLIENT.row(store, ITEM).reserved());
+  }
+
+  @Test
+  void aHoldAndAnOrderCanDoWithoutADeadline() {
+    assertNull(CLIENT.hold(NewHold.builder().lines(two.lines()).expires(false).build()).expiresAt());
+    assertNull(CLIENT.placeOrder(PlaceOrder.builder().lines(two.lines()).expires(false).build()).expiresAt());
+  }
+
+  @Test
+  void aPaymentIsAuthorizedAndRevokedAndTheRefundOfTheNextOneFailsOnce() {
+    String id = CLIENT.placeOrder(PlaceOrder.builder().lines(two.lines()).build()).orderId();
+    assertEquals(List.of(), report(id, "p1", PayOrder.Outcome.PENDING).payments());
+    assertEquals(false, report(id, "p1", PayOrder.Outcome.AUTHORIZED).payments().get(0).captured());
+    assertEquals("PLACED", report(id, "p1", PayOrder.Outcome.REVOKED).status());
+    report(id, "p2", PayOrder.Outcome.SUCCEEDED);
+    var due = CLIENT.cancelOrder(id).refunds().get(0);
+    var sent = RefundOrder.builder().refundId(due.refundId()).refundKey(due.idempotencyKey());
+    assertFalse(CLIENT.refundOrder(id, sent.build()).refundDue());
+    var again = CLIENT.refundOrder(id, sent.failed(true).build()).refunds().get(0);
+    assertEquals("REFUND_DUE", again.status());
+    assertNotEquals(due.idempotencyKey(), again.idempotencyKey());
+  }
+
+  @Test
+  void withHoldIsRefusedAndReleasesIfATillHasSoldItsUnits() {
+    var sale = Sale.builder().qty(9).build();
+    assertThrows(InsufficientStockException.class, () -> CLIENT.withHold(two, hold -> CLIENT.sale(store, ITEM, sale)));
+    assertEquals(1, CLIENT.row(store, ITEM).available());
+    CLIENT.receive(store, ITEM, Receive.builder().qty(9).build());
+    var future = CLIENT.async().withHold(two, hold -> CLIENT.async().sale(store, ITEM, sale));
+    assertInstanceOf(InsufficientStockException.class, assertThrows(CompletionException.class, future::join).getCause());
+    assertEquals(1, CLIENT.row(store, ITEM).available());
   }
 
   @Test
@@ -194,5 +242,9 @@ class ClusterTest {
     try (var client = Programs.cluster().sslContext(SSLContext.getDefault()).build()) {
       assertThrows(TlsException.class, client::whoAmI);
     }
+  }
+
+  private static Order report(String orderId, String paymentId, PayOrder.Outcome outcome) {
+    return CLIENT.payOrder(orderId, PayOrder.builder().paymentId(paymentId).outcome(outcome).build());
   }
 }

@@ -54,6 +54,16 @@ class RetriesTest {
   }
 
   @Test
+  void anOrderFromACartIsRetriedWithoutGeneratedIds() throws Exception {
+    try (var node = new FakeNode(n -> n == 0 ? BAD_GATEWAY : PLACED); var client = node.asMember().build()) {
+      var checkout = PlaceOrder.builder().fromHoldId(Ids.newHoldId()).build();
+      client.placeOrder(checkout);
+      assertEquals(checkout.json().toString(), node.requests.get(1).body());
+      requireIdenticalCopies(node);
+    }
+  }
+
+  @Test
   void aRefusalBeforeTheKeyLookupLeavesTheOutcomeUnknown() throws Exception {
     for (Reply later : List.of(MALFORMED, Reply.problem(404, "unknown_route", false), Reply.problem(413, "too_large", false),
         Reply.problem(422, "model_version", false))) {

@@ -634,12 +634,12 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/refunds", orderId), body, idempotencyKey), Order::new);
   }
 
-  /** Record that a refund was paid: <code>POST /orders/{orderId}/refund</code>. */
+  /** Record that a refund was paid, or has failed: <code>POST /orders/{orderId}/refund</code>. */
   public CompletableFuture<Order> refundOrder(String orderId, RefundOrder body) {
     return refundOrder(orderId, body, null);
   }
 
-  /** Record that a refund was paid: <code>POST /orders/{orderId}/refund</code>. */
+  /** Record that a refund was paid, or has failed: <code>POST /orders/{orderId}/refund</code>. */
   public CompletableFuture<Order> refundOrder(String orderId, RefundOrder body, String idempotencyKey) {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/refund", orderId), body, idempotencyKey), Order::new);
   }
@@ -674,12 +674,12 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/held-refunds/release", orderId), body, idempotencyKey), Order::new);
   }
 
-  /** Decide that a held refund is not owed: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
+  /** Withdraw a refund that is held or due: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
   public CompletableFuture<Order> dismissRefund(String orderId, RefundDismissal body) {
     return dismissRefund(orderId, body, null);
   }
 
-  /** Decide that a held refund is not owed: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
+  /** Withdraw a refund that is held or due: <code>POST /orders/{orderId}/held-refunds/dismiss</code>. */
   public CompletableFuture<Order> dismissRefund(String orderId, RefundDismissal body, String idempotencyKey) {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/held-refunds/dismiss", orderId), body, idempotencyKey), Order::new);
   }

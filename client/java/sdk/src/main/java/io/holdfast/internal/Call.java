@@ -52,7 +52,8 @@ public record Call(String method, String path, ObjectNode query, String body, bo
     String key = givenKey == null ? Keys.newKey() : headerValue("idempotencyKey", givenKey);
     JsonNode json = body == null ? fields() : Json.tree(body);
     Map<String, String> ids = Keys.idsFor(key, idFields);
-    ids.keySet().removeIf(it -> json.hasNonNull(it) || it.equals("holdId") && json.hasNonNull("fromHoldId"));
+    // An order from a cart keeps the cart's hold, and the cluster derives its id from that.
+    ids.keySet().removeIf(it -> json.hasNonNull(it) || json.hasNonNull("fromHoldId"));
     ids.forEach((field, id) -> ((ObjectNode) json).put(field, id));
     return new Call(method, path, fields(), json.toString(), true, key, ids);
   }

@@ -26,6 +26,9 @@ public final class CommitOrder extends JsonModel {
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
+  /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. May be null. */
+  public Boolean reacquire() { return read("reacquire", JsonNode::asBoolean); }
+
   public enum IfShort { REFUSE, ACCEPT }
 
   public static Builder builder() { return new Builder(); }
@@ -45,6 +48,12 @@ public final class CommitOrder extends JsonModel {
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
+    public Builder reacquire(boolean value) { set("reacquire", value, true); return this; }
+
+    /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
+    public Builder reacquire(Boolean value) { set("reacquire", value, true); return this; }
 
     public CommitOrder build() { return new CommitOrder(finish("CommitOrder")); }
   }

@@ -33,6 +33,9 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
 
   public String orderId() { return read("orderId", JsonNode::asText); }
 
+  /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. May be null. */
+  public Boolean reacquire() { return read("reacquire", JsonNode::asBoolean); }
+
   public enum IfShort { REFUSE, ACCEPT }
 
   public static Builder builder() { return new Builder(); }
@@ -56,6 +59,12 @@ public final class CommitOrderCommand extends JsonModel implements BatchCommand 
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
+    public Builder reacquire(boolean value) { set("reacquire", value, true); return this; }
+
+    /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
+    public Builder reacquire(Boolean value) { set("reacquire", value, true); return this; }
 
     public CommitOrderCommand build() { return new CommitOrderCommand(finish("CommitOrderCommand", "op", "orderId")); }
   }

@@ -22,8 +22,8 @@ public final class Confirm extends JsonModel {
   /** The hold to confirm. */
   public String holdId() { return read("holdId", JsonNode::asText); }
 
-  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-   * refuses with 409. May be null. */
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+   * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. May be
@@ -49,8 +49,8 @@ public final class Confirm extends JsonModel {
     /** The hold to confirm. */
     public Builder holdId(String value) { set("holdId", value, false); return this; }
 
-    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-     * refuses with 409. */
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+     * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */

@@ -26,8 +26,8 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
-  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-   * refuses with 409. May be null. */
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+   * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The lines to confirm. If absent, everything still reserved is confirmed. */
@@ -56,8 +56,8 @@ public final class ConfirmCommand extends JsonModel implements BatchCommand {
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
-    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-     * refuses with 409. */
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+     * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The lines to confirm. If absent, everything still reserved is confirmed. */

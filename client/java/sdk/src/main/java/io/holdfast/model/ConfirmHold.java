@@ -21,8 +21,8 @@ public final class ConfirmHold extends JsonModel {
   /** Whether the sale may take blocked units. */
   public boolean force() { return at("force").asBoolean(false); }
 
-  /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-   * refuses with 409. May be null. */
+  /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+   * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. May be null. */
   public String ifShort() { return read("ifShort", JsonNode::asText); }
 
   /** The lines to confirm. If absent, everything still reserved is confirmed. */
@@ -45,8 +45,8 @@ public final class ConfirmHold extends JsonModel {
     /** Whether the sale may take blocked units. */
     public Builder force(boolean value) { set("force", value, false); return this; }
 
-    /** What to do if the goods of a line are gone: <code>ACCEPT</code> (the default) sells them, and <code>REFUSE</code>
-     * refuses with 409. */
+    /** What to do if the goods of a line are gone: <code>REFUSE</code> (the default) refuses with 409, and <code>ACCEPT</code>
+     * sells them. With <code>occurredAt</code> or <code>force</code>, they are always sold. */
     public Builder ifShort(IfShort value) { set("ifShort", value, true); return this; }
 
     /** The lines to confirm. If absent, everything still reserved is confirmed. */

@@ -8,7 +8,8 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Decides that a held refund is not owed. Exactly one of <code>refundId</code> and <code>paymentId</code> is required. */
+/** Withdraws a refund that is held or due, because it is not owed. Exactly one of <code>refundId</code> and
+ * <code>paymentId</code> is required. */
 public final class DismissRefundCommand extends JsonModel implements BatchCommand {
   public DismissRefundCommand(JsonNode json) { super(json); }
 
@@ -25,10 +26,10 @@ public final class DismissRefundCommand extends JsonModel implements BatchComman
 
   public String orderId() { return read("orderId", JsonNode::asText); }
 
-  /** A deposit that is held as a whole, and so has no <code>refundId</code>. May be null. */
+  /** A payment that is held or due as a whole, and so has no <code>refundId</code>. May be null. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
 
-  /** One of the order's <code>heldRefunds</code>. May be null. */
+  /** One of the order's <code>heldRefunds</code> or <code>refunds</code>. May be null. */
   public String refundId() { return read("refundId", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
@@ -46,10 +47,10 @@ public final class DismissRefundCommand extends JsonModel implements BatchComman
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 
-    /** A deposit that is held as a whole, and so has no <code>refundId</code>. */
+    /** A payment that is held or due as a whole, and so has no <code>refundId</code>. */
     public Builder paymentId(String value) { set("paymentId", value, true); return this; }
 
-    /** One of the order's <code>heldRefunds</code>. */
+    /** One of the order's <code>heldRefunds</code> or <code>refunds</code>. */
     public Builder refundId(String value) { set("refundId", value, true); return this; }
 
     public DismissRefundCommand build() { return new DismissRefundCommand(finish("DismissRefundCommand", "op", "orderId")); }

@@ -27,6 +27,9 @@ public final class NewHold extends JsonModel {
   /** Whether several stores may share a group line that no single store can supply. */
   public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
 
+  /** With <code>false</code>, the hold has no deadline. May be null. */
+  public Boolean expires() { return read("expires", JsonNode::asBoolean); }
+
   /** The caller's id for the hold, which makes retries idempotent. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
 
@@ -40,7 +43,7 @@ public final class NewHold extends JsonModel {
    * number, because it cannot be erased. May be null. */
   public String owner() { return read("owner", JsonNode::asText); }
 
-  /** The time to live in seconds. Without it, the hold never expires. May be null. */
+  /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. May be null. */
   public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
@@ -56,6 +59,12 @@ public final class NewHold extends JsonModel {
 
     /** Whether several stores may share a group line that no single store can supply. */
     public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
+
+    /** With <code>false</code>, the hold has no deadline. */
+    public Builder expires(boolean value) { set("expires", value, true); return this; }
+
+    /** With <code>false</code>, the hold has no deadline. */
+    public Builder expires(Boolean value) { set("expires", value, true); return this; }
 
     /** The caller's id for the hold, which makes retries idempotent. Without it, one is generated. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
@@ -73,10 +82,10 @@ public final class NewHold extends JsonModel {
      * number, because it cannot be erased. */
     public Builder owner(String value) { set("owner", value, true); return this; }
 
-    /** The time to live in seconds. Without it, the hold never expires. */
+    /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. */
     public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
 
-    /** The time to live in seconds. Without it, the hold never expires. */
+    /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. */
     public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
 
     public NewHold build() { return new NewHold(finish("NewHold", "lines")); }

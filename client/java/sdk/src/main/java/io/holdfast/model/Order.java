@@ -64,8 +64,7 @@ public final class Order extends JsonModel {
   /** When the payment that is not <code>partial</code> was accepted, in RFC 3339. May be null. */
   public String paidAt() { return read("paidAt", JsonNode::asText); }
 
-  /** True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise
-   * absent. */
+  /** True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent. */
   public boolean paymentDue() { return at("paymentDue").asBoolean(false); }
 
   /** The order's payments, in the order in which they were first reported. */
@@ -101,7 +100,7 @@ public final class Order extends JsonModel {
    * are none. */
   public List<String> withdrawnPayments() { return readList("withdrawnPayments", JsonNode::asText); }
 
-  /** The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there
-   * are none. */
+  /** The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if
+   * there are none. */
   public List<Refund> withdrawnRefunds() { return readList("withdrawnRefunds", Refund::new); }
 }

@@ -41,8 +41,9 @@ public final class OrderEvent extends JsonModel implements LedgerRecord {
    * <code>ORDER_REFUND_DUE</code>, <code>ORDER_REFUNDED</code>, <code>ORDER_FULFILLED</code>,
    * <code>ORDER_LINES_CANCELLED</code>, <code>ORDER_LINES_REFUNDED</code>, <code>ORDER_RETURNED</code>,
    * <code>ORDER_REVERSED</code>, <code>ORDER_COMMITTED</code>, <code>ORDER_PARTLY_PAID</code>, <code>ORDER_EDITED</code>,
-   * <code>ORDER_PICKED</code>, <code>ORDER_READY</code>, <code>ORDER_CHARGED_BACK</code> or
-   * <code>ORDER_REFUND_WITHDRAWN</code>. */
+   * <code>ORDER_PICKED</code>, <code>ORDER_READY</code>, <code>ORDER_CHARGED_BACK</code>,
+   * <code>ORDER_REFUND_WITHDRAWN</code>, <code>ORDER_PAYMENT_AUTHORIZED</code>, <code>ORDER_PAYMENT_REVOKED</code> or
+   * <code>ORDER_REFUND_FAILED</code>. */
   public String kind() { return read("kind", JsonNode::asText); }
 
   /** The units of that fulfillment, refund or return. An edit has the open units after it, <code>ORDER_PICKED</code> all

@@ -17,6 +17,10 @@ public final class Payment extends JsonModel {
   /** The amount in the currency's minor units. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
 
+  /** False while it is only authorized. If it is <code>REFUND_DUE</code>, void it instead of refunding it. Otherwise absent.
+   * May be null. */
+  public Boolean captured() { return read("captured", JsonNode::asBoolean); }
+
   /** Why the payment became <code>REFUND_DUE</code>: <code>INSUFFICIENT_STOCK</code>, <code>SALE_STOPPED</code>,
    * <code>LINES_CHANGED</code>, <code>ORDER_EXPIRED</code>, <code>ORDER_CANCELLED</code>, <code>ALREADY_PAID</code>, or that
    * of a launch, such as <code>NOT_STARTED</code> or <code>OWNER_LIMIT</code>. Later releases can add causes. Absent on
@@ -39,6 +43,7 @@ public final class Payment extends JsonModel {
   /** The payment provider's id for the payment. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
 
-  /** <code>FAILED</code>, <code>ACCEPTED</code>, <code>REFUND_DUE</code> or <code>REFUNDED</code>. */
+  /** <code>FAILED</code>, <code>AUTHORIZED</code>, <code>ACCEPTED</code>, <code>REFUND_DUE</code>, <code>REFUNDED</code> or
+   * <code>REVOKED</code>. */
   public String status() { return read("status", JsonNode::asText); }
 }

@@ -27,11 +27,14 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
   /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
   public List<ExpectedLine> expectedLines() { return readList("expectedLines", ExpectedLine::new); }
 
+  /** With <code>false</code>, the order has no deadline. May be null. */
+  public Boolean expires() { return read("expires", JsonNode::asBoolean); }
+
   /** An open hold that becomes the order's hold without releasing its stock. May be null. */
   public String fromHoldId() { return read("fromHoldId", JsonNode::asText); }
 
-  /** <code>IMMEDIATE</code> (the default) sells the goods at payment. <code>DEFERRED</code> keeps them on hand and reserved
-   * until fulfillment. May be null. */
+  /** <code>DEFERRED</code> (the default) keeps the goods on hand and reserved until fulfillment. <code>IMMEDIATE</code> sells
+   * them at payment, as at a till. May be null. */
   public String fulfillment() { return read("fulfillment", JsonNode::asText); }
 
   /** The id of the order's new hold. Without it, one is generated. May be null. */
@@ -55,7 +58,8 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
-  /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. May be null. */
+  /** The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+   * the same cart returns the same order. May be null. */
   public String orderId() { return read("orderId", JsonNode::asText); }
 
   /** The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone number, because
@@ -69,8 +73,8 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
    * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. May be null. */
   public String rerouteGroupId() { return read("rerouteGroupId", JsonNode::asText); }
 
-  /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
-   * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. May be null. */
+  /** How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+   * <code>defaultOrderTtlMs</code> applies. A cart's deadline is never shortened. May be null. */
   public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
 
   public enum Fulfillment { IMMEDIATE, DEFERRED }
@@ -94,11 +98,17 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
     /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
     public Builder expectedLines(ExpectedLine... values) { return expectedLines(Arrays.asList(values)); }
 
+    /** With <code>false</code>, the order has no deadline. */
+    public Builder expires(boolean value) { set("expires", value, true); return this; }
+
+    /** With <code>false</code>, the order has no deadline. */
+    public Builder expires(Boolean value) { set("expires", value, true); return this; }
+
     /** An open hold that becomes the order's hold without releasing its stock. */
     public Builder fromHoldId(String value) { set("fromHoldId", value, true); return this; }
 
-    /** <code>IMMEDIATE</code> (the default) sells the goods at payment. <code>DEFERRED</code> keeps them on hand and reserved
-     * until fulfillment. */
+    /** <code>DEFERRED</code> (the default) keeps the goods on hand and reserved until fulfillment. <code>IMMEDIATE</code> sells
+     * them at payment, as at a till. */
     public Builder fulfillment(Fulfillment value) { set("fulfillment", value, true); return this; }
 
     /** The id of the order's new hold. Without it, one is generated. */
@@ -122,7 +132,8 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
     /** The caller's labels, which the order keeps. */
     public Builder metadata(Map<String, String> value) { set("metadata", value, true); return this; }
 
-    /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. */
+    /** The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
+     * the same cart returns the same order. */
     public Builder orderId(String value) { set("orderId", value, true); return this; }
 
     /** The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone number, because
@@ -136,12 +147,12 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
      * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. */
     public Builder rerouteGroupId(String value) { set("rerouteGroupId", value, true); return this; }
 
-    /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
-     * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. */
+    /** How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+     * <code>defaultOrderTtlMs</code> applies. A cart's deadline is never shortened. */
     public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
 
-    /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
-     * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. */
+    /** How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
+     * <code>defaultOrderTtlMs</code> applies. A cart's deadline is never shortened. */
     public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
 
     public PlaceOrderCommand build() { return new PlaceOrderCommand(finish("PlaceOrderCommand", "op")); }

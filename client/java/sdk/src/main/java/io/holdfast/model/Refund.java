@@ -19,6 +19,10 @@ public final class Refund extends JsonModel {
    * refunds the rest of the payment. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
 
+  /** False while its payment is only authorized. Do not send it then: capture that much less, or void the authorization.
+   * Otherwise absent. May be null. */
+  public Boolean captured() { return read("captured", JsonNode::asBoolean); }
+
   /** The currency of <code>amountMinor</code> or <code>maxAmountMinor</code>. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
 

@@ -8,7 +8,8 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Decides that a held refund is not owed. Exactly one of <code>refundId</code> and <code>paymentId</code> is required. */
+/** Withdraws a refund that is held or due, because it is not owed. Exactly one of <code>refundId</code> and
+ * <code>paymentId</code> is required. */
 public final class RefundDismissal extends JsonModel {
   public RefundDismissal(JsonNode json) { super(json); }
 
@@ -18,10 +19,10 @@ public final class RefundDismissal extends JsonModel {
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
-  /** A deposit that is held as a whole, and so has no <code>refundId</code>. May be null. */
+  /** A payment that is held or due as a whole, and so has no <code>refundId</code>. May be null. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
 
-  /** One of the order's <code>heldRefunds</code>. May be null. */
+  /** One of the order's <code>heldRefunds</code> or <code>refunds</code>. May be null. */
   public String refundId() { return read("refundId", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
@@ -35,10 +36,10 @@ public final class RefundDismissal extends JsonModel {
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
-    /** A deposit that is held as a whole, and so has no <code>refundId</code>. */
+    /** A payment that is held or due as a whole, and so has no <code>refundId</code>. */
     public Builder paymentId(String value) { set("paymentId", value, true); return this; }
 
-    /** One of the order's <code>heldRefunds</code>. */
+    /** One of the order's <code>heldRefunds</code> or <code>refunds</code>. */
     public Builder refundId(String value) { set("refundId", value, true); return this; }
 
     public RefundDismissal build() { return new RefundDismissal(finish("RefundDismissal")); }

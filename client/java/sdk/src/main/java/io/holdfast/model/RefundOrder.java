@@ -8,7 +8,8 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Records that a refund has been paid. Exactly one of <code>paymentId</code> and <code>refundId</code> is required. */
+/** Records that a refund has been paid, or has failed. Exactly one of <code>paymentId</code> and <code>refundId</code> is
+ * required. */
 public final class RefundOrder extends JsonModel {
   public RefundOrder(JsonNode json) { super(json); }
 
@@ -22,6 +23,9 @@ public final class RefundOrder extends JsonModel {
   /** The currency of the amount. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
 
+  /** Whether the refund has failed at the payment provider. It is then due again, under a new key. */
+  public boolean failed() { return at("failed").asBoolean(false); }
+
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
@@ -30,6 +34,10 @@ public final class RefundOrder extends JsonModel {
 
   /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. May be null. */
   public String refundId() { return read("refundId", JsonNode::asText); }
+
+  /** The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+   * payout that of its current one. May be null. */
+  public String refundKey() { return read("refundKey", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -47,6 +55,9 @@ public final class RefundOrder extends JsonModel {
     /** The currency of the amount. */
     public Builder currency(String value) { set("currency", value, true); return this; }
 
+    /** Whether the refund has failed at the payment provider. It is then due again, under a new key. */
+    public Builder failed(boolean value) { set("failed", value, false); return this; }
+
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
@@ -58,6 +69,10 @@ public final class RefundOrder extends JsonModel {
 
     /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. */
     public Builder refundId(String value) { set("refundId", value, true); return this; }
+
+    /** The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+     * payout that of its current one. */
+    public Builder refundKey(String value) { set("refundKey", value, true); return this; }
 
     public RefundOrder build() { return new RefundOrder(finish("RefundOrder")); }
   }

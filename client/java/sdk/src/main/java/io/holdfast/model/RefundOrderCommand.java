@@ -8,7 +8,8 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Records that a refund has been paid. Exactly one of <code>paymentId</code> and <code>refundId</code> is required. */
+/** Records that a refund has been paid, or has failed. Exactly one of <code>paymentId</code> and <code>refundId</code> is
+ * required. */
 public final class RefundOrderCommand extends JsonModel implements BatchCommand {
   public RefundOrderCommand(JsonNode json) { super(json); }
 
@@ -21,6 +22,9 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
 
   /** The currency of the amount. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
+
+  /** Whether the refund has failed at the payment provider. It is then due again, under a new key. */
+  public boolean failed() { return at("failed").asBoolean(false); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
@@ -38,6 +42,10 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
   /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. May be null. */
   public String refundId() { return read("refundId", JsonNode::asText); }
 
+  /** The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+   * payout that of its current one. May be null. */
+  public String refundKey() { return read("refundKey", JsonNode::asText); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -54,6 +62,9 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
     /** The currency of the amount. */
     public Builder currency(String value) { set("currency", value, true); return this; }
 
+    /** Whether the refund has failed at the payment provider. It is then due again, under a new key. */
+    public Builder failed(boolean value) { set("failed", value, false); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
@@ -69,6 +80,10 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
 
     /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. */
     public Builder refundId(String value) { set("refundId", value, true); return this; }
+
+    /** The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
+     * payout that of its current one. */
+    public Builder refundKey(String value) { set("refundKey", value, true); return this; }
 
     public RefundOrderCommand build() { return new RefundOrderCommand(finish("RefundOrderCommand", "op", "orderId")); }
   }

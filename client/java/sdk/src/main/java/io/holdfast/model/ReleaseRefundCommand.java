@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Makes a held refund due. Exactly one of <code>refundId</code> and <code>paymentId</code> is required. */
+/** Makes a held or dismissed refund due. Exactly one of <code>refundId</code> and <code>paymentId</code> is required. */
 public final class ReleaseRefundCommand extends JsonModel implements BatchCommand {
   public ReleaseRefundCommand(JsonNode json) { super(json); }
 

@@ -42,7 +42,8 @@ public final class ReplaceOrderLines extends JsonModel {
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
 
-  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  /** If given, the request is refused unless this is still the order's <code>version</code>. An edit needs it once the order
+   * has had a cancellation, a fulfillment or another edit. May be null. */
   public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The lines that the order reserves afterwards. */
@@ -83,10 +84,12 @@ public final class ReplaceOrderLines extends JsonModel {
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    /** If given, the request is refused unless this is still the order's <code>version</code>. An edit needs it once the order
+     * has had a cancellation, a fulfillment or another edit. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
-    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    /** If given, the request is refused unless this is still the order's <code>version</code>. An edit needs it once the order
+     * has had a cancellation, a fulfillment or another edit. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The lines that the order reserves afterwards. */

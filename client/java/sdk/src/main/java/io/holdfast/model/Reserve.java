@@ -22,6 +22,9 @@ public final class Reserve extends JsonModel {
   /** If stock is insufficient, reserve what is available instead of refusing. Defaults to <code>false</code>. */
   public boolean allowPartial() { return at("allowPartial").asBoolean(false); }
 
+  /** With <code>false</code>, the hold has no deadline. May be null. */
+  public Boolean expires() { return read("expires", JsonNode::asBoolean); }
+
   /** Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the
    * <code>stock</code> role. */
   public boolean force() { return at("force").asBoolean(false); }
@@ -38,7 +41,7 @@ public final class Reserve extends JsonModel {
   /** The number of units to reserve. */
   public long qty() { return at("qty").asLong(); }
 
-  /** The time to live in seconds. If absent, the hold never expires. May be null. */
+  /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. May be null. */
   public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
@@ -51,6 +54,12 @@ public final class Reserve extends JsonModel {
 
     /** If stock is insufficient, reserve what is available instead of refusing. Defaults to <code>false</code>. */
     public Builder allowPartial(boolean value) { set("allowPartial", value, false); return this; }
+
+    /** With <code>false</code>, the hold has no deadline. */
+    public Builder expires(boolean value) { set("expires", value, true); return this; }
+
+    /** With <code>false</code>, the hold has no deadline. */
+    public Builder expires(Boolean value) { set("expires", value, true); return this; }
 
     /** Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the
      * <code>stock</code> role. */
@@ -68,10 +77,10 @@ public final class Reserve extends JsonModel {
     /** The number of units to reserve. */
     public Builder qty(long value) { set("qty", value, false); return this; }
 
-    /** The time to live in seconds. If absent, the hold never expires. */
+    /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. */
     public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
 
-    /** The time to live in seconds. If absent, the hold never expires. */
+    /** The time to live in seconds. Without it, the cluster's <code>defaultHoldTtlMs</code> applies. */
     public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
 
     public Reserve build() { return new Reserve(finish("Reserve", "qty")); }
