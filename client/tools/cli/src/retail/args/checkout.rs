@@ -1,8 +1,9 @@
-//! The options that say what a checkout, a payment, a commit or a confirm checks.
+//! The options that holds, checkouts, payments and commits share.
 
 use clap::{Args, ValueEnum};
 use holdfast_sdk::model::{ExpectedLine, IfShort, ItemId};
 
+use crate::duration;
 use crate::retail::args::line_args::unless_empty;
 use crate::retail::stock::sku::quantity;
 
@@ -40,6 +41,43 @@ impl GoodsChecks {
     /// The request's `ifShort` and `expectedLines`.
     pub fn into_fields(self) -> (Option<IfShort>, Option<Vec<ExpectedLine>>) {
         (self.if_short.map(Into::into), unless_empty(self.expect))
+    }
+}
+
+/// The deadline of a new hold or order.
+#[derive(Debug, Args)]
+pub struct Lifetime {
+    /// Time until it expires, such as 10m or 1h30m. A bare number is in seconds. Defaults to the cluster's defaultHoldTtlMs or, for an
+    /// order, to the deadline of its cart or else defaultOrderTtlMs
+    #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
+    ttl: Option<u64>,
+    /// Keep the units reserved without a deadline
+    #[arg(long, conflicts_with = "ttl")]
+    no_expiry: bool,
+}
+
+impl Lifetime {
+    /// The request's `ttlSeconds` and `expires`.
+    pub fn into_fields(self) -> (Option<u64>, Option<bool>) {
+        (self.ttl, self.no_expiry.then_some(false))
+    }
+}
+
+/// What a payment or a commit does with an expired order.
+#[derive(Debug, Args)]
+pub struct Reacquire {
+    /// If the order has expired, try to take the stock again. This is the default
+    #[arg(long)]
+    reacquire: bool,
+    /// Leave an expired order expired, even if its stock is still there
+    #[arg(long, conflicts_with = "reacquire")]
+    no_reacquire: bool,
+}
+
+impl Reacquire {
+    /// The request's `reacquire`.
+    pub fn into_field(self) -> Option<bool> {
+        (self.reacquire || self.no_reacquire).then_some(self.reacquire)
     }
 }
 

@@ -15,7 +15,7 @@ use holdfast_sdk::{Client, HoldQuery};
 use uuid::Uuid;
 
 use crate::duration;
-use crate::retail::args::checkout::Shortage;
+use crate::retail::args::checkout::{Lifetime, Shortage};
 use crate::retail::args::line_args::{line, sourced_line, unless_empty};
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
@@ -33,9 +33,8 @@ pub struct Reserve {
     /// slash as %2F and a percent sign as %25.
     #[arg(required = true, value_parser = sourced_line)]
     lines: Vec<SourcedLineBody>,
-    /// Time until the hold expires, such as 10m or 1h30m. A bare number is in seconds. Without it, the hold never expires
-    #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
-    ttl: Option<u64>,
+    #[command(flatten)]
+    lifetime: Lifetime,
     /// Reserve as much of each line as is in stock, instead of refusing the whole hold
     #[arg(long)]
     allow_partial: bool,
@@ -63,7 +62,7 @@ pub struct Confirm {
     /// Take the units even if they are blocked
     #[arg(long)]
     force: bool,
-    /// What to do if reserved goods are gone. Defaults to accept
+    /// What to do if reserved goods are gone. Defaults to refuse. With --occurred-at or --force, they are always sold
     #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
     if_short: Option<Shortage>,
     #[command(flatten)]
@@ -186,10 +185,11 @@ pub fn print(out: &Output, hold: &Hold) -> CliResult {
 
 impl Reserve {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self { lines, ttl, allow_partial, sourcing, owner, id } = self;
+        let Self { lines, lifetime, allow_partial, sourcing, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
         let mut body = NewSourcedHold::new(sourcing.lines(lines)?);
-        (body.ttl_seconds, body.hold_id, body.owner) = (ttl, Some(id), owner);
+        (body.ttl_seconds, body.expires) = lifetime.into_fields();
+        (body.hold_id, body.owner) = (Some(id), owner);
         body.allow_partial = allow_partial;
         (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
         body.live_only = sourcing.live_only;

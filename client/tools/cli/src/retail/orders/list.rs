@@ -62,7 +62,7 @@ pub struct ListArgs {
 enum Status {
     /// Awaiting payment.
     Placed,
-    /// Committed without a payment.
+    /// Committed without a payment, or by an authorization.
     Committed,
     /// Paid.
     Paid,

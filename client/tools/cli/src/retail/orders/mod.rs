@@ -22,11 +22,11 @@ use uuid::Uuid;
 
 use self::list::{ListArgs, at_risk};
 use self::money::{
-    ChargebackArgs, HeldRefundArgs, PayArgs, RefundArgs, ReleaseRefundArgs, RequestRefundArgs,
+    ChargebackArgs, NamedRefundArgs, PayArgs, RefundArgs, ReleaseRefundArgs, RequestRefundArgs,
 };
 use self::output::print;
 use crate::duration;
-use crate::retail::args::checkout::{GoodsChecks, Shortage};
+use crate::retail::args::checkout::{GoodsChecks, Lifetime, Reacquire, Shortage};
 use crate::retail::args::line_args::{line, pick_line, sourced_line, unless_empty};
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::reporting::ReportedBy;
@@ -38,10 +38,9 @@ use crate::retail::args::sourcing::Sourcing;
 pub enum OrderCommand {
     /// Place an order, reserving all its lines or none
     ///
-    /// Use --deferred unless the goods leave at payment. Without it, payment sells them, and a count that still finds them in the
-    /// store puts them on sale again.
+    /// After payment, its units stay on hand and reserved until they are fulfilled.
     ///
-    /// Example: holdfast order place //north/MUG=2 S1/TEE=1 --deferred --ttl 15m
+    /// Example: holdfast order place //north/MUG=2 S1/TEE=1
     Place(PlaceArgs),
     /// Show an order
     Get {
@@ -64,6 +63,8 @@ pub enum OrderCommand {
     ///
     /// List all units that are open after the edit. Holdfast has no prices, so money is given back only with --amount-minor.
     ///
+    /// After a cancellation, a fulfillment or another edit, --if-version is required, so that no units come back by mistake.
+    ///
     /// Example: holdfast order edit ORDER S1/MUG-BLUE=1 S1/TEE=2 --amount-minor 150 --currency EUR --reason substitution
     Edit(EditArgs),
     /// Extend the time in which an order can be paid
@@ -77,6 +78,10 @@ pub enum OrderCommand {
         guard: IfVersion,
     },
     /// Record the outcome of a payment for an order
+    ///
+    /// Without a flag for another outcome, the money has arrived. The reports of one payment can be recorded in any order.
+    ///
+    /// Example: holdfast order pay ORDER PAY-1 --authorized --amount-minor 1900 --currency EUR
     Pay(PayArgs),
     /// Commit a deferred order without a payment, as for cash on delivery
     ///
@@ -87,6 +92,8 @@ pub enum OrderCommand {
         /// What to do if reserved goods are gone. Defaults to refuse
         #[arg(long, value_enum, ignore_case = true, value_name = "ACTION")]
         if_short: Option<Shortage>,
+        #[command(flatten)]
+        reacquire: Reacquire,
         /// Apply the change only if the order still has this hold, which means that it has not been moved
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
@@ -149,16 +156,22 @@ pub enum OrderCommand {
     ///
     /// Example: holdfast order request-refund ORDER --amount-minor 950 --currency EUR --reason returned
     RequestRefund(RequestRefundArgs),
-    /// Record that a refund, or a payment that was due for one, has been paid back
+    /// Record that a refund, or a payment that was due for one, has been paid back or has failed
+    ///
+    /// For a payment that is due and not captured, void its authorization and record that here.
+    ///
+    /// Example: holdfast order refund ORDER --refund-id R1 --failed --refund-key KEY
     Refund(RefundArgs),
-    /// Make a held refund due
+    /// Make a held or dismissed refund due
     ///
     /// A refund is held if its goods have left the store, or if it needs an amount.
     ///
     /// Example: holdfast order release-refund ORDER --refund-id R1 --amount-minor 950 --currency EUR
     ReleaseRefund(ReleaseRefundArgs),
-    /// Decide that a held refund is not owed
-    DismissRefund(HeldRefundArgs),
+    /// Withdraw a refund that is held or due, because it is not owed
+    ///
+    /// This does not stop a refund that has already been sent to the payment provider.
+    DismissRefund(NamedRefundArgs),
     /// Record that the buyer's bank has taken a payment back
     ///
     /// The refunds that are still due from that payment are withdrawn. No goods move.
@@ -198,20 +211,21 @@ pub struct PlaceArgs {
     /// Order everything that this open hold reserves, without releasing its stock
     #[arg(long, value_name = "HOLD", conflicts_with_all = ["lines", "allow_split", "accept_until", "live_only", "force"])]
     from_hold: Option<HoldId>,
-    /// Keep the units on hand and reserved after payment, until they are fulfilled
+    /// Keep the units on hand and reserved after payment, until they are fulfilled. This is the default
     #[arg(long)]
     deferred: bool,
+    /// Sell the units at payment, as at a till. A count that still finds them in the store puts them on sale again
+    #[arg(long, conflicts_with_all = ["deferred", "reroute_group"])]
+    immediate: bool,
     /// Let the order service move a line within this group if its row becomes oversold. Every line must name the group
-    #[arg(long, value_name = "GROUP", requires = "deferred")]
+    #[arg(long, value_name = "GROUP")]
     reroute_group: Option<GroupId>,
     #[command(flatten)]
     sourcing: Sourcing,
     #[command(flatten)]
     checks: GoodsChecks,
-    /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
-    /// expires unless the cluster has a defaultOrderTtlMs, or keeps the deadline of --from-hold
-    #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
-    ttl: Option<u64>,
+    #[command(flatten)]
+    lifetime: Lifetime,
     /// Id of the customer. It cannot be erased, so never give a name, an e-mail address or a phone number
     #[arg(long)]
     owner: Option<Owner>,
@@ -221,7 +235,7 @@ pub struct PlaceArgs {
     /// Label that the order keeps. The key ends at the first equals sign. May be repeated
     #[arg(long, value_name = "KEY=VALUE", value_parser = label)]
     metadata: Vec<(String, String)>,
-    /// Order ID, generated if omitted. Reuse it to retry safely
+    /// Order ID, generated if omitted. Reuse it to retry safely. A second checkout of a cart without it returns the same order
     #[arg(long)]
     id: Option<OrderId>,
 }
@@ -357,9 +371,10 @@ impl OrderCommand {
                 client.extend_order_with(order, &body).await?
             }
             Self::Pay(args) => args.send(client).await?,
-            Self::Commit { order, if_short, if_hold, guard } => {
+            Self::Commit { order, if_short, reacquire, if_hold, guard } => {
                 let mut body = CommitOrder::new();
                 body.if_short = if_short.map(Into::into);
+                body.reacquire = reacquire.into_field();
                 body.if_hold_id = if_hold;
                 body.if_version = guard.if_version;
                 client.commit_order(order, &body).await?
@@ -391,17 +406,21 @@ impl OrderCommand {
 
 impl PlaceArgs {
     async fn send(self, client: &Client) -> Result<Order, Error> {
-        let id = self.id.unwrap_or_else(|| OrderId::from_uuid(Uuid::now_v7()));
+        // The node derives the id of a cart's order, which makes a second checkout a retry.
+        let id = self.id.or_else(|| self.from_hold.is_none().then(|| OrderId::from_uuid(Uuid::now_v7())));
         let lines = self.sourcing.lines(self.lines)?;
         let mut body = self.from_hold.map_or_else(|| NewOrder::of_lines(lines), NewOrder::of_cart);
-        (body.order_id, body.ttl_seconds, body.metadata) = (Some(id), self.ttl, metadata(self.metadata)?);
+        (body.order_id, body.metadata) = (id, metadata(self.metadata)?);
+        (body.ttl_seconds, body.expires) = self.lifetime.into_fields();
         (body.allow_split, body.accept_until) = (self.sourcing.allow_split, self.sourcing.accept_until);
         body.live_only = self.sourcing.live_only;
         (body.owner, body.reference, body.reroute_group_id) =
             (self.owner, self.reference, self.reroute_group);
         (body.if_short, body.expected_lines) = self.checks.into_fields();
-        let placed = client.check_out(if self.deferred { body.deferred() } else { body }).await;
-        placed.map_err(|error| error.about(&format!("retry with --id {id}")))
+        let placed = client.check_out(if self.immediate { body.immediate() } else { body }).await;
+        let retry =
+            id.map_or_else(|| "repeat the command to retry".to_owned(), |id| format!("retry with --id {id}"));
+        placed.map_err(|error| error.about(&retry))
     }
 }
 

@@ -8,7 +8,7 @@ use holdfast_sdk::api::{
 use holdfast_sdk::model::{Currency, HoldId, OrderId, PaymentId, Reason, RefundId};
 use holdfast_sdk::{Client, Error};
 
-use crate::retail::args::checkout::GoodsChecks;
+use crate::retail::args::checkout::{GoodsChecks, Reacquire};
 use crate::retail::orders::{IfVersion, generated_id};
 
 /// Arguments of `holdfast order pay`.
@@ -18,9 +18,8 @@ pub struct PayArgs {
     order: OrderId,
     /// Payment ID assigned by the payment provider
     payment: PaymentId,
-    /// Record a failed payment. The buyer can try again
-    #[arg(long)]
-    failed: bool,
+    #[command(flatten)]
+    outcome: Outcome,
     /// Record a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
     /// order ends unpaid
     #[arg(long)]
@@ -31,21 +30,51 @@ pub struct PayArgs {
     /// Currency code, such as EUR
     #[arg(long, requires = "amount_minor")]
     currency: Option<Currency>,
-    /// If the order has expired, try to take the stock again
-    #[arg(long)]
-    reacquire: bool,
+    #[command(flatten)]
+    reacquire: Reacquire,
     /// The order's hold when the buyer agreed to pay. If the lines were replaced since, the payment sells nothing and is due
-    /// for a refund
+    /// for a refund. So it is without this or --expect, if the order has grown since it was placed
     #[arg(long)]
     hold: Option<HoldId>,
     /// Let the reports of this payment arrive in any order: a failure never replaces a success, and a success fills in a missing
-    /// amount
+    /// amount. This is the default
     #[arg(long)]
     merge: bool,
     #[command(flatten)]
     checks: GoodsChecks,
     #[command(flatten)]
     guard: IfVersion,
+}
+
+/// What a payment provider has reported, if it is not a success.
+#[derive(Debug, Args)]
+#[group(multiple = false)]
+struct Outcome {
+    /// The provider has not decided yet. Nothing changes
+    #[arg(long)]
+    pending: bool,
+    /// The money is reserved, and has yet to be captured. This commits a deferred order
+    #[arg(long)]
+    authorized: bool,
+    /// The attempt was declined. The buyer can try again
+    #[arg(long)]
+    failed: bool,
+    /// An authorization or a success has brought no money after all, as when a capture fails. This is final, and the order is unpaid
+    /// again
+    #[arg(long)]
+    revoked: bool,
+}
+
+impl Outcome {
+    const fn name(&self) -> &'static str {
+        match self {
+            Self { pending: true, .. } => "PENDING",
+            Self { authorized: true, .. } => "AUTHORIZED",
+            Self { failed: true, .. } => "FAILED",
+            Self { revoked: true, .. } => "REVOKED",
+            _ => "SUCCEEDED",
+        }
+    }
 }
 
 /// Arguments of `holdfast order request-refund`.
@@ -83,7 +112,7 @@ pub struct RefundArgs {
     /// Payment ID assigned by the payment provider, for a payment that is due for a refund as a whole
     #[arg(required_unless_present = "refund_id", conflicts_with_all = ["refund_id", "amount_minor", "currency"])]
     payment: Option<PaymentId>,
-    /// ID of the refund that was paid
+    /// ID of the refund
     #[arg(long)]
     refund_id: Option<RefundId>,
     /// What was paid for a refund that had no amount, in the currency's minor unit. It can also be recorded afterwards
@@ -92,19 +121,26 @@ pub struct RefundArgs {
     /// Currency code, such as EUR
     #[arg(long, requires = "amount_minor")]
     currency: Option<Currency>,
+    /// The refund has failed at the payment provider. It becomes due again, under a new idempotency key
+    #[arg(long, conflicts_with_all = ["amount_minor", "currency"])]
+    failed: bool,
+    /// Idempotency key under which the refund was sent, which order get shows. Defaults to its current key, and with --failed to its
+    /// first, so that a repeated report is harmless
+    #[arg(long, value_name = "KEY")]
+    refund_key: Option<RefundId>,
     #[command(flatten)]
     guard: IfVersion,
 }
 
-/// Names a held refund.
+/// Names a refund that has not been paid.
 #[derive(Debug, Args)]
-pub struct HeldRefundArgs {
+pub struct NamedRefundArgs {
     /// Order ID
     order: OrderId,
-    /// Payment ID, for a deposit that is held as a whole
+    /// Payment ID, for a payment that is held or due as a whole
     #[arg(required_unless_present = "refund_id", conflicts_with = "refund_id")]
     payment: Option<PaymentId>,
-    /// ID of the held refund, which order get shows
+    /// ID of the refund, which order get shows
     #[arg(long)]
     refund_id: Option<RefundId>,
     #[command(flatten)]
@@ -115,7 +151,7 @@ pub struct HeldRefundArgs {
 #[derive(Debug, Args)]
 pub struct ReleaseRefundArgs {
     #[command(flatten)]
-    held: HeldRefundArgs,
+    held: NamedRefundArgs,
     /// Amount to refund in place of the held one, in the currency's minor unit
     #[arg(long, requires = "currency", value_parser = clap::value_parser!(u64).range(1..))]
     amount_minor: Option<u64>,
@@ -137,12 +173,11 @@ pub struct ChargebackArgs {
 
 impl PayArgs {
     pub async fn send(self, client: &Client) -> Result<Order, Error> {
-        let outcome = if self.failed { "FAILED" } else { "SUCCEEDED" };
-        let mut body = ReportPayment::new(self.payment, outcome.to_owned());
+        let mut body = ReportPayment::new(self.payment, self.outcome.name().to_owned());
         (body.amount_minor, body.currency, body.partial) = (self.amount_minor, self.currency, self.partial);
-        (body.reacquire, body.hold_id) = (self.reacquire.then_some(true), self.hold);
+        (body.reacquire, body.hold_id) = (self.reacquire.into_field(), self.hold);
         (body.if_short, body.expected_lines) = self.checks.into_fields();
-        (body.merge, body.if_version) = (self.merge, self.guard.if_version);
+        body.if_version = self.guard.if_version;
         client.report_payment(self.order, &body).await
     }
 }
@@ -163,12 +198,13 @@ impl RefundArgs {
         let mut body = ReportRefund::new();
         (body.payment_id, body.refund_id) = (self.payment, self.refund_id);
         (body.amount_minor, body.currency) = (self.amount_minor, self.currency);
+        (body.failed, body.refund_key) = (self.failed, self.refund_key);
         body.if_version = self.guard.if_version;
         client.report_refund(self.order, &body).await
     }
 }
 
-impl HeldRefundArgs {
+impl NamedRefundArgs {
     pub async fn dismiss(self, client: &Client) -> Result<Order, Error> {
         let mut body = RefundDismissal::new();
         body.payment_id = self.payment;

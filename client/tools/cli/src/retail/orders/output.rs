@@ -23,7 +23,12 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         let kind = if payment.partial { "partial payment" } else { "payment" };
         let chargeback = if payment.charged_back { " (charged back)" } else { "" };
         let cause = payment.cause.as_ref().map(|cause| format!(" ({cause})")).unwrap_or_default();
-        format!(", {kind} {}{amount} {}{cause}{chargeback}{key}", payment.payment_id, payment.status)
+        let void = if payment.status == "REFUND_DUE" && payment.captured == Some(false) {
+            " (not captured: void it)"
+        } else {
+            ""
+        };
+        format!(", {kind} {}{amount} {}{cause}{void}{chargeback}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;
@@ -65,7 +70,8 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         let key = refund_key(part.idempotency_key.as_deref());
         let lines = if part.lines.is_empty() { String::new() } else { format!(": {}", units(&part.lines)) };
         let (id, payment) = (&part.refund_id, &part.payment_id);
-        out.line(&format!("refund {id}{amount} {}{lines}{key}, of payment {payment}", part.status))?;
+        let wait = if part.captured == Some(false) { " (not captured: capture that much less)" } else { "" };
+        out.line(&format!("refund {id}{amount} {}{wait}{lines}{key}, of payment {payment}", part.status))?;
     }
     for held in &order.held_refunds {
         out.line(&held_refund(held))?;
@@ -177,11 +183,16 @@ pub fn list(orders: &[Order], units: &Units) -> Table {
 }
 
 fn amounts_due(order: &Order) -> String {
-    let payments =
-        order.payments.iter().map(|it| (&it.status, amount(it.amount_minor, it.currency.as_deref())));
-    let refunds = order.refunds.iter().map(|it| (&it.status, refund_amount(it)));
-    let due = payments.chain(refunds).filter(|(status, _)| *status == "REFUND_DUE");
-    let text = due.map(|(_, amount)| amount.strip_prefix(' ').unwrap_or("unpriced").to_owned());
+    let payments = order
+        .payments
+        .iter()
+        .map(|it| (&it.status, amount(it.amount_minor, it.currency.as_deref()), it.captured));
+    let refunds = order.refunds.iter().map(|it| (&it.status, refund_amount(it), it.captured));
+    let due = payments.chain(refunds).filter(|(status, ..)| *status == "REFUND_DUE");
+    let text = due.map(|(_, amount, captured)| {
+        let note = if captured == Some(false) { " (not captured)" } else { "" };
+        format!("{}{note}", amount.strip_prefix(' ').unwrap_or("unpriced"))
+    });
     Vec::from_iter(text).join(" + ")
 }
 

@@ -150,9 +150,9 @@ impl Workload {
         Ok(())
     }
 
-    /// Places a basket as an order. The order and its hold share one UUID.
+    /// Places a basket as an order that its payment sells. The order and its hold share one UUID.
     async fn order(&self, orders: &Client, id: Uuid, basket: &Basket) -> Result<(), Error> {
-        let mut body = NewOrder::of_lines(basket.lines.iter().cloned().map(Into::into).collect());
+        let mut body = NewOrder::of_lines(basket.lines.iter().cloned().map(Into::into).collect()).immediate();
         (body.order_id, body.hold_id) = (Some(OrderId::from_uuid(id)), Some(HoldId::from_uuid(id)));
         (body.ttl_seconds, body.owner) = (Some(TTL_SECONDS), Owner::new(&basket.id).ok());
         with_retries(|| orders.check_out(body.clone())).await.map(|_| ())

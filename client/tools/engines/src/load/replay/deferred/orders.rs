@@ -68,7 +68,7 @@ impl Shop {
         for (group, stores) in self.network.sources(purchase.region) {
             let line =
                 |line: &LineBody| SourcedLineBody::of_group(group.clone(), line.item_id.clone(), line.qty);
-            let mut body = NewOrder::of_lines(lines.iter().map(line).collect()).deferred();
+            let mut body = NewOrder::of_lines(lines.iter().map(line).collect());
             (body.order_id, body.hold_id, body.allow_split) = (Some(id), Some(hold), true);
             (body.ttl_seconds, body.owner) = (Some(TTL_SECONDS), Owner::new(&purchase.basket.id).ok());
             let response = with_retries(|| self.orders.check_out(body.clone())).await;
