@@ -29,7 +29,7 @@ export interface RequestOptions extends WriteOptions {
 }
 
 /** How a write is made idempotent: by a key, by its own content, or by the ids that these functions generate. */
-export type Idempotency = "key" | "inherent" | { [Name in keyof RequestIds]?: () => string };
+export type Idempotency = "key" | "inherent" | { [Name in keyof RequestIds]?: () => string | undefined };
 
 /** A fact with an event id, or a write that ends a whole hold or transfer, is idempotent without a key. */
 export const keyUnless = (isIdempotent: boolean): Idempotency => (isIdempotent ? "inherent" : "key");

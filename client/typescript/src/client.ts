@@ -50,7 +50,8 @@ export class Client extends Methods {
   /**
    * Holds stock while `block` runs, and returns the block's result. If the block throws, the hold is released and the
    * block's error is rethrown. Otherwise the hold is confirmed, unless the block has confirmed it or handed it to an
-   * order. If it has expired or was released, nothing was sold, and that refusal is thrown.
+   * order. If its goods are gone, or it has expired or was released, nothing is sold or stays reserved, and that refusal
+   * is thrown.
    */
   withHold<Result>(
     request: api.NewHold,
@@ -60,9 +61,10 @@ export class Client extends Methods {
     return withHold(this, request, block, options);
   }
 
-  /** Places an order for `lines`, or for the cart `fromHoldId`. */
+  /** Places an order for `lines`, or for the cart `fromHoldId`. A second checkout of one cart returns the same order. */
   placeOrder(body: api.PlaceOrder, options?: WriteOptions): Promise<api.Order> {
-    const ids = { orderId: newOrderId, ...(body.fromHoldId == null && { holdId: newHoldId }) };
+    // The cluster derives the order's id from its cart.
+    const ids = body.fromHoldId == null ? { orderId: newOrderId, holdId: newHoldId } : { orderId: () => undefined };
     return this.write("POST /orders", { body }, ids, options);
   }
 

@@ -32,7 +32,7 @@ function encode(name: string, value: Scalar): string {
   }
 }
 
-/** JSON would turn NaN into null, and a null `qty` or `ttlSeconds` means "all units" or "never expires". */
+/** JSON would turn NaN into null, and a null `qty` or `ttlSeconds` means "all units" or "the default deadline". */
 function checkNumber(name: string, value: unknown): void {
   if (typeof value === "number" && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) {
     throw new InvalidArgumentError(`${name} must be a number within ±(2^53 - 1), got ${value}`);

@@ -192,7 +192,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; expires?: boolean | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; expires?: boolean | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; failed?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; refundKey?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; reacquire?: boolean | null; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -432,6 +432,8 @@ export interface components {
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
+      /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
+      reacquire?: boolean | null;
     };
     /** A part of a kit. */
     Component: {
@@ -446,7 +448,7 @@ export interface components {
       force?: boolean;
       /** The hold to confirm. */
       holdId: HoldId;
-      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. */
+      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With `occurredAt` or `force`, they are always sold. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
       occurredAt?: string | null;
@@ -459,7 +461,7 @@ export interface components {
     ConfirmHold: {
       /** Whether the sale may take blocked units. */
       force?: boolean;
-      /** What to do if the goods of a line are gone: `ACCEPT` (the default) sells them, and `REFUSE` refuses with 409. */
+      /** What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With `occurredAt` or `force`, they are always sold. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** The lines to confirm. If absent, everything still reserved is confirmed. */
       lines?: LineBody[] | null;
@@ -1536,6 +1538,8 @@ export interface components {
       allowPartial?: boolean;
       /** Whether several stores may share a group line that no single store can supply. */
       allowSplit?: boolean;
+      /** With `false`, the hold has no deadline. */
+      expires?: boolean | null;
       /** The caller's id for the hold, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
       /** The lines to reserve. */
@@ -1544,7 +1548,7 @@ export interface components {
       liveOnly?: boolean;
       /** The caller's label for the hold's owner, such as a cart id. Use an opaque id, never a name, an e-mail address or a phone number, because it cannot be erased. */
       owner?: Owner | null;
-      /** The time to live in seconds. Without it, the hold never expires. */
+      /** The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies. */
       ttlSeconds?: number | null;
     };
     /** Replaces what an open hold reserves, all or nothing. Its own units count as available to it. */
@@ -1787,7 +1791,7 @@ export interface components {
       owner: string | null;
       /** When the payment that is not `partial` was accepted, in RFC 3339. */
       paidAt?: string | null;
-      /** True if the order was committed without a payment, is still unpaid, and its buyer has some of its goods. Otherwise absent. */
+      /** True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent. */
       paymentDue?: boolean;
       /** The order's payments, in the order in which they were first reported. */
       payments: Payment[];
@@ -1809,7 +1813,7 @@ export interface components {
       version?: number | null;
       /** The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none. */
       withdrawnPayments?: string[];
-      /** The refunds that must not be paid: withdrawn by a chargeback, or held and then dismissed or replaced. Absent if there are none. */
+      /** The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there are none. */
       withdrawnRefunds?: Refund[];
     };
     /** Committed units that were cancelled without a refund. */
@@ -1852,7 +1856,7 @@ export interface components {
       fulfillmentId?: string | null;
       /** The id of the order's hold after the event. */
       holdId: string;
-      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`, `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`. */
+      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`, `ORDER_CHARGED_BACK`, `ORDER_REFUND_WITHDRAWN`, `ORDER_PAYMENT_AUTHORIZED`, `ORDER_PAYMENT_REVOKED` or `ORDER_REFUND_FAILED`. */
       kind: string;
       /** The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and `ORDER_READY` those of the store that is ready. */
       lines?: OrderUnits[];
@@ -1931,35 +1935,37 @@ export interface components {
     };
     /** The owner of a hold, as named by the caller. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     Owner: string;
-    /** Reports the result of a payment attempt. */
+    /** Passes on a payment provider's report. The reports of one payment may arrive in any order, and more than once. */
     PayOrder: {
-      /** The amount in the currency's minor units. It requires `currency`. */
+      /** The amount in the currency's minor units of ISO 4217. It requires `currency`. */
       amountMinor?: number | null;
       /** The currency of the amount. */
       currency?: Currency | null;
       /** The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`. */
       expectedLines?: ExpectedLine[] | null;
-      /** The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`. */
+      /** The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`. So it is without this or `expectedLines`, if an item's total has risen since the order was placed. */
       holdId?: HoldId | null;
       /** What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with `ACCEPT` it buys the order. */
       ifShort?: ("REFUSE" | "ACCEPT") | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
-      /** Lets the reports of one payment arrive in any order: a failure never replaces a success, and a success fills in a missing amount. */
+      /** With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one. */
       merge?: boolean;
-      /** `SUCCEEDED` or `FAILED`. */
-      outcome: "SUCCEEDED" | "FAILED";
+      /** `PENDING` changes nothing. `AUTHORIZED` commits the order, and `SUCCEEDED` says that the money has arrived. `FAILED` is a declined attempt. `REVOKED` says that an authorization or a success has brought no money after all. */
+      outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED";
       /** Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the order ends unpaid. */
       partial?: boolean;
       /** The payment provider's id for the payment. */
       paymentId: PaymentId;
-      /** Whether an expired order should reserve its stock again, if the stock is still there. */
+      /** Whether an expired order reserves its stock again, if the stock is still there. It does by default. */
       reacquire?: boolean | null;
     };
     /** A payment of an order. */
     Payment: {
       /** The amount in the currency's minor units. */
       amountMinor?: number | null;
+      /** False while it is only authorized. If it is `REFUND_DUE`, void it instead of refunding it. Otherwise absent. */
+      captured?: boolean | null;
       /** Why the payment became `REFUND_DUE`: `INSUFFICIENT_STOCK`, `SALE_STOPPED`, `LINES_CHANGED`, `ORDER_EXPIRED`, `ORDER_CANCELLED`, `ALREADY_PAID`, or that of a launch, such as `NOT_STARTED` or `OWNER_LIMIT`. Later releases can add causes. Absent on records from before release 0.6. */
       cause?: string | null;
       /** Whether the buyer's bank has taken it back. Absent if not. */
@@ -1972,7 +1978,7 @@ export interface components {
       partial?: boolean;
       /** The payment provider's id for the payment. */
       paymentId: string;
-      /** `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`. */
+      /** `FAILED`, `AUTHORIZED`, `ACCEPTED`, `REFUND_DUE`, `REFUNDED` or `REVOKED`. */
       status: string;
     };
     /** The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
@@ -2054,9 +2060,11 @@ export interface components {
       allowSplit?: boolean;
       /** The basket that was priced, whatever its stores. Another basket is refused with 409. */
       expectedLines?: ExpectedLine[] | null;
+      /** With `false`, the order has no deadline. */
+      expires?: boolean | null;
       /** An open hold that becomes the order's hold without releasing its stock. */
       fromHoldId?: HoldId | null;
-      /** `IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment. */
+      /** `DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till. */
       fulfillment?: ("IMMEDIATE" | "DEFERRED") | null;
       /** The id of the order's new hold. Without it, one is generated. */
       holdId?: HoldId | null;
@@ -2068,7 +2076,7 @@ export interface components {
       liveOnly?: boolean;
       /** The caller's labels, which the order keeps. */
       metadata?: Metadata | null;
-      /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. */
+      /** The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of the same cart returns the same order. */
       orderId?: OrderId | null;
       /** The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone number, because it cannot be erased. */
       owner?: Owner | null;
@@ -2076,7 +2084,7 @@ export interface components {
       reference?: Reference | null;
       /** Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that are shipped: it needs `DEFERRED`, and every line must name this group. */
       rerouteGroupId?: GroupId | null;
-      /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`. A cart's deadline is never shortened. */
+      /** How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's `defaultOrderTtlMs` applies. A cart's deadline is never shortened. */
       ttlSeconds?: number | null;
     };
     /** Changes a row's policy. An absent member stays unchanged. */
@@ -2311,6 +2319,8 @@ export interface components {
     Refund: {
       /** The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines either, it refunds the rest of the payment. */
       amountMinor?: number | null;
+      /** False while its payment is only authorized. Do not send it then: capture that much less, or void the authorization. Otherwise absent. */
+      captured?: boolean | null;
       /** The currency of `amountMinor` or `maxAmountMinor`. */
       currency?: string | null;
       /** The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`. */
@@ -2328,31 +2338,35 @@ export interface components {
       /** `REFUND_DUE` or `REFUNDED`, and in `withdrawnRefunds`, `WITHDRAWN`. */
       status: string;
     };
-    /** Decides that a held refund is not owed. Exactly one of `refundId` and `paymentId` is required. */
+    /** Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required. */
     RefundDismissal: {
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
-      /** A deposit that is held as a whole, and so has no `refundId`. */
+      /** A payment that is held or due as a whole, and so has no `refundId`. */
       paymentId?: PaymentId | null;
-      /** One of the order's `heldRefunds`. */
+      /** One of the order's `heldRefunds` or `refunds`. */
       refundId?: RefundId | null;
     };
     /** The id of a refund for cancelled units. It is the refund's idempotency key. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     RefundId: string;
-    /** Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required. */
+    /** Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required. */
     RefundOrder: {
       /** What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later. */
       amountMinor?: number | null;
       /** The currency of the amount. */
       currency?: Currency | null;
+      /** Whether the refund has failed at the payment provider. It is then due again, under a new key. */
+      failed?: boolean;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
       /** A payment that is `REFUND_DUE` as a whole. */
       paymentId?: PaymentId | null;
       /** One of the order's `refunds` or `withdrawnRefunds`. */
       refundId?: RefundId | null;
+      /** The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a payout that of its current one. */
+      refundKey?: RefundId | null;
     };
-    /** Makes a held refund due. Exactly one of `refundId` and `paymentId` is required. */
+    /** Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required. */
     RefundRelease: {
       /** The amount to refund in its place, in minor units. It requires `currency`. */
       amountMinor?: number | null;
@@ -2420,7 +2434,7 @@ export interface components {
       holdId?: HoldId | null;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
-      /** If given, the request is refused unless this is still the order's `version`. */
+      /** If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a cancellation, a fulfillment or another edit. */
       ifVersion?: number | null;
       /** The lines that the order reserves afterwards. */
       lines: SourcedLineBody[];
@@ -2586,6 +2600,8 @@ export interface components {
       acceptUntil?: string | null;
       /** If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`. */
       allowPartial?: boolean;
+      /** With `false`, the hold has no deadline. */
+      expires?: boolean | null;
       /** Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role. */
       force?: boolean;
       /** The hold id. Generated if absent. */
@@ -2596,7 +2612,7 @@ export interface components {
       owner?: Owner | null;
       /** The number of units to reserve. */
       qty: Quantity;
-      /** The time to live in seconds. If absent, the hold never expires. */
+      /** The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies. */
       ttlSeconds?: number | null;
     };
     /** One part of a reset. A reset sends all current balances to a store that has missed movements, and replaces the store's copy. */
@@ -2769,12 +2785,12 @@ export interface components {
       "POST /cluster/snapshot": { response: SnapshotTaken; };
       "GET /config": {
         query?: { consistency?: Consistency; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
+        response: { deadLetterCapBytes: number; defaultHoldTtlMs?: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "PUT /config": {
         query?: { acceptDataLoss?: boolean; };
-        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; receiptNotices?: number | boolean; recentHistoryBytes?: number; requireKnownStores?: number | boolean; };
-        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
+        body?: { deadLetterCapBytes?: number; defaultHoldTtlMs?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; receiptNotices?: number | boolean; recentHistoryBytes?: number; requireKnownStores?: number | boolean; };
+        response: { deadLetterCapBytes: number; defaultHoldTtlMs?: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; receiptNotices?: number; recentHistoryBytes?: number; requireKnownStores?: number; };
       };
       "GET /dead-letter-groups": {
         query?: { storeId?: StoreId; cause?: string; itemId?: ItemId; code?: Code; letters?: number; limit?: number; consistency?: Consistency; };

@@ -192,7 +192,10 @@ export class Methods extends BaseClient {
     return this.list("GET /catalog/{itemId}/orders", { path: { itemId }, query }, (page) => page.orders, options);
   }
 
-  /** Reserves all lines or none. A line names a store or a group. Without `ttlSeconds` the hold never expires. */
+  /**
+   * Reserves all lines or none. A line names a store or a group. The hold gets the cluster's default deadline,
+   * unless it has `ttlSeconds` or `expires` is false.
+   */
   hold(body: api.NewHold, options?: WriteOptions): Promise<api.Hold> {
     return this.write("POST /holds", { body }, { holdId: ids.newHoldId }, options);
   }
@@ -212,7 +215,10 @@ export class Methods extends BaseClient {
     return this.list("GET /holds", { query }, (page) => page.holds, options);
   }
 
-  /** Sells a whole hold, or only the given lines. */
+  /**
+   * Sells a whole hold, or only the given lines. It is refused if the goods are gone, unless it has `occurredAt` or
+   * `force`.
+   */
   confirm(holdId: string, body: api.ConfirmHold = {}, options?: WriteOptions): Promise<api.Hold> {
     return this.write("POST /holds/{holdId}/confirm", { path: { holdId }, body }, keyUnless(body.lines == null), options);
   }
@@ -283,7 +289,8 @@ export class Methods extends BaseClient {
 
   /**
    * Replaces an unpaid order's lines, or moves the open units of a paid or committed deferred order to other
-   * stores. With an `editId`, it may also substitute, add or remove open units, and make a refund due.
+   * stores. With an `editId`, it may also substitute, add or remove open units, and make a refund due. An edit
+   * needs `ifVersion` after a cancellation, a fulfillment or another edit.
    */
   replaceOrderLines(orderId: string, body: api.ReplaceOrderLines, options?: WriteOptions): Promise<api.Order> {
     return this.write("PUT /orders/{orderId}/lines", { path: { orderId }, body }, { holdId: ids.newHoldId }, options);
@@ -294,7 +301,10 @@ export class Methods extends BaseClient {
     return this.write("POST /orders/{orderId}/extend", { path: { orderId }, body: { ttlSeconds, ...(options?.ifVersion != null && { ifVersion: options.ifVersion }) } }, "key", options);
   }
 
-  /** Reports a payment's result. Check its status in the response: `REFUND_DUE` means that nothing was sold for it. */
+  /**
+   * Passes on a payment provider's report, in any order. Check the payment's status in the response: `REFUND_DUE`
+   * means that it bought nothing, so refund it, or void it if `captured` is false.
+   */
   payOrder(orderId: string, body: api.PayOrder, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/payment", { path: { orderId }, body }, "inherent", options);
   }
@@ -320,8 +330,8 @@ export class Methods extends BaseClient {
   }
 
   /**
-   * Records that a due refund has been paid. For one without an amount, `amountMinor` says how much, up to its
-   * `maxAmountMinor`.
+   * Records that a due refund has been paid, or with `failed` that it is due again under a new key. For one without
+   * an amount, `amountMinor` says how much, up to its `maxAmountMinor`.
    */
   refundOrder(orderId: string, body: api.RefundOrder, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/refund", { path: { orderId }, body }, "inherent", options);
@@ -337,12 +347,12 @@ export class Methods extends BaseClient {
     return this.write("POST /orders/{orderId}/chargebacks/reverse", { path: { orderId }, body }, "key", options);
   }
 
-  /** Makes one of the order's `heldRefunds` due, or `amountMinor` in its place. */
+  /** Makes a held or dismissed refund due, or `amountMinor` in its place. */
   releaseRefund(orderId: string, body: api.RefundRelease, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/held-refunds/release", { path: { orderId }, body }, "key", options);
   }
 
-  /** Decides that one of the order's `heldRefunds` is not owed. */
+  /** Withdraws a refund that is held or due, because it is not owed. */
   dismissRefund(orderId: string, body: api.RefundDismissal, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/held-refunds/dismiss", { path: { orderId }, body }, "key", options);
   }

@@ -1,6 +1,13 @@
 // Holds stock for the duration of a block of code.
 import { platform } from "#platform";
-import { HoldfastError, InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
+import {
+  ConflictError,
+  HoldfastError,
+  InvalidArgumentError,
+  OutcomeUnknownError,
+  RefusedError,
+  messageOf,
+} from "./errors.js";
 import type { ErrorCode, Hold, NewHold } from "./generated.js";
 import type { CallOptions } from "./options.js";
 
@@ -65,6 +72,7 @@ export async function withHold<Result>(
     if (error instanceof RefusedError && SOLD_OR_ORDERED.includes(error.code)) return result;
     if (error instanceof HoldfastError) error.ids = { holdId };
     if (error instanceof OutcomeUnknownError) error.message += `; the block has run, so only confirm ${holdId}`;
+    if (error instanceof ConflictError && !NOTHING_TO_RELEASE.includes(error.code)) await release(holdId);
     throw error;
   }
   return result;

@@ -16,7 +16,7 @@ const lines = (storeId: string, qty: number) => [{ storeId, itemId: "A", qty }];
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
 
 async function paidOrder(client: Client, storeId: string, qty: number): Promise<Order> {
-  const { orderId } = await client.placeOrder({ lines: lines(storeId, qty), fulfillment: "DEFERRED" });
+  const { orderId } = await client.placeOrder({ lines: lines(storeId, qty) });
   return client.payOrder(orderId, { paymentId: "p1", outcome: "SUCCEEDED" });
 }
 

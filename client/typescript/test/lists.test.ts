@@ -48,7 +48,7 @@ test("a rerouted order is reported as moved", async (t) => {
   const [storeId, other, groupId] = [await newStore(client), await newStore(client), randomUUID()];
   await client.setGroup(groupId, [storeId, other]);
   const lines = [{ groupId, itemId: "A", qty: 1 }];
-  const { orderId } = await client.placeOrder({ lines, fulfillment: "DEFERRED", rerouteGroupId: groupId });
+  const { orderId } = await client.placeOrder({ lines, rerouteGroupId: groupId });
   await client.commitOrder(orderId);
   await client.count(storeId, "A", { counted: 0 });
   assert.equal((await client.rerouteOrder(orderId)).lines[0]?.storeId, other);
@@ -64,7 +64,8 @@ test("a list resumes from the cursor of a page", async (t) => {
   const storeId = await newStore(client);
   for (const itemId of ["B", "C", "D"]) {
     await client.createSku({ storeId, itemId, available: 1 });
-    await client.placeOrder({ lines: [{ storeId, itemId: "A", qty: 1 }] });
+    // The time until a deadline would differ between the reads.
+    await client.placeOrder({ lines: [{ storeId, itemId: "A", qty: 1 }], expires: false });
     await client.transfer({ toStoreId: storeId, itemId, qty: 1, supplier: "Acme" });
   }
   async function check<Item, Page extends { next: string | number | null }>(

@@ -18,7 +18,7 @@ const payment = (paymentId: string, amountMinor: number) =>
   ({ paymentId, outcome: "SUCCEEDED", amountMinor, currency: "gbp" }) as const;
 
 async function deferredOrder(client: Client, storeId: string, qty: number): Promise<string> {
-  return (await client.placeOrder({ lines: lines(storeId, qty), fulfillment: "DEFERRED" })).orderId;
+  return (await client.placeOrder({ lines: lines(storeId, qty) })).orderId;
 }
 
 async function idsOf(client: Client, query: ListQuery<"GET /orders">): Promise<string[]> {
@@ -33,7 +33,7 @@ test("a pre-order follows its delivery, which is re-dated, undated and over-deli
   const acceptUntil = inDays(7);
   assert.equal((await client.availability({ storeIds: [storeId], itemIds: ["A"], acceptUntil })).items[0]?.total, 15);
   await failure(client.reserve(storeId, "A", { qty: 12, acceptUntil: inDays(1) }), InsufficientStockError);
-  const { orderId } = await client.placeOrder({ lines: lines(storeId, 12), fulfillment: "DEFERRED", acceptUntil });
+  const { orderId } = await client.placeOrder({ lines: lines(storeId, 12), acceptUntil });
   await client.commitOrder(orderId);
   assert.equal((await client.row(storeId, "A")).preordered, 2);
 
@@ -54,7 +54,7 @@ for (const service of ["HOLDFAST_NODE", "HOLDFAST_ORDER"]) {
     const storeId = await newStore(clientOf(t));
     const client = clientOf(t, { endpoints: environment(service) });
     const [owner, metadata] = [`auth0|${storeId}`, { channel: "téléphone" }];
-    const { orderId } = await client.placeOrder({ lines: lines(storeId, 2), fulfillment: "DEFERRED", owner, metadata });
+    const { orderId } = await client.placeOrder({ lines: lines(storeId, 2), owner, metadata });
     await failure(client.commitOrder(orderId, { ifHoldId: newHoldId() }), RecordChangedError);
     const committed = await client.commitOrder(orderId);
     assert.deepEqual([committed.status, committed.metadata], ["COMMITTED", metadata]);

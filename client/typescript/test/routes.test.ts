@@ -95,10 +95,10 @@ test("a deferred order from checkout to return", async (t) => {
   const client = clientOf(t);
   const storeId = await newStore(client);
   const lines = (qty: number) => [{ storeId, itemId: "A", qty }];
-  const { orderId } = await client.placeOrder({ lines: lines(2), fulfillment: "DEFERRED", ttlSeconds: 60 });
-  await client.replaceOrderLines(orderId, { lines: lines(3) });
+  const { orderId } = await client.placeOrder({ lines: lines(2), ttlSeconds: 60 });
+  const { holdId } = await client.replaceOrderLines(orderId, { lines: lines(3) });
   assert.equal((await client.extendOrder(orderId, 600)).expiresInMs, 600_000);
-  assert.equal((await client.payOrder(orderId, { paymentId: "p1", outcome: "SUCCEEDED" })).status, "PAID");
+  assert.equal((await client.payOrder(orderId, { paymentId: "p1", outcome: "SUCCEEDED", holdId })).status, "PAID");
   await client.count(storeId, "A", { counted: 2 });
   assert.equal((await collect(client.ordersAtRisk(storeId, "A").pages()))[0]?.shortBy, 1);
   const refundId = (await client.cancelOrder(orderId, { lines: lines(1) })).refunds?.[0]?.refundId ?? "";

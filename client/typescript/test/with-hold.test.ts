@@ -51,6 +51,15 @@ test("a hold that expired or was released does not pass for a sale", async (t) =
   assert.equal((await failure(expired, ConflictError)).code, "hold_expired");
 });
 
+test("a hold whose units a till has sold is refused and released", async (t) => {
+  const { client, request, storeId, balances } = await setUp(t);
+  await failure(
+    client.withHold(request, () => client.sale(storeId, "A", { qty: 9 })),
+    InsufficientStockError,
+  );
+  assert.deepEqual(await balances(), { onHand: 1, reserved: 0 });
+});
+
 test("the block does not run without stock", async (t) => {
   const { client, request, storeId } = await setUp(t);
   const block = () => assert.fail("the block ran");

@@ -11,7 +11,7 @@ import type { TestContext } from "node:test";
 import { build } from "esbuild";
 import { newWebhookSecret } from "holdfast-sdk";
 import { Webhook } from "standardwebhooks";
-import { PACKAGE, adminKey, environment, run } from "./cluster.js";
+import { PACKAGE, adminKey, clientOf, environment, run } from "./cluster.js";
 import { collect, hang, serve } from "./servers.js";
 
 const tool = (name: string): string => join(PACKAGE, "node_modules/.bin", name);
@@ -134,7 +134,7 @@ export async function checkWorkerd(t: TestContext, shop: string, guideWorker: st
     const message = { method: "POST", ...signedMessage(secret) };
     assert.equal(await text("/", message), "stock.reset");
     assert.equal((await fetch(url, { ...message, body: "{}" })).status, 400);
-    assert.equal(await text("/"), "11");
+    assert.equal(await text("/"), String((await clientOf(t).row("Leeds", "MUG")).available));
     assert.equal(await text("/shared"), EXPECTED);
     assert.deepEqual(await Promise.all([text("/shared"), text("/shared")]), [EXPECTED, EXPECTED]);
     assert.deepEqual(JSON.parse(await text("/coalesced")), [EXPECTED, EXPECTED]);
