@@ -76,7 +76,8 @@ def test_fastapi_accepts_and_returns_the_types(admin: holdfast.Client, store: st
     async def scenario() -> None:
         async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://shop") as http:
             assert (await http.get("/row")).json() == row()
-            placed = await http.post("/orders", json={"lines": [{"storeId": store, "itemId": "A", "qty": 1}]})
+            lines = [{"storeId": store, "itemId": "A", "qty": 1}]
+            placed = await http.post("/orders", json={"lines": lines, "expires": False})
             assert placed.json()["status"] == "PLACED"
             assert (await http.get("/orders")).json() == {"items": orders().items, "next": None}
 

@@ -20,7 +20,7 @@ def minutes_ago(minutes: int) -> str:
 
 
 def paid_order(client: Any, store: str, qty: int) -> str:
-    order_id: str = client.place_order({"lines": lines(store, qty), "fulfillment": "DEFERRED"})["orderId"]
+    order_id: str = client.place_order({"lines": lines(store, qty)})["orderId"]
     client.pay_order(order_id, {"paymentId": "p1", "outcome": "SUCCEEDED"})
     return order_id
 

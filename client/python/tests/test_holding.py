@@ -12,7 +12,7 @@ import holdfast
 
 
 def cart(store: str, **fields: Any) -> Any:
-    return {"lines": [{"storeId": store, "itemId": "A", "qty": 3}], "ttlSeconds": 60, **fields}
+    return {"lines": [{"storeId": store, "itemId": "A", "qty": 3}], **fields}
 
 
 def balances(client: Any, store: str) -> tuple[int, int]:
@@ -43,16 +43,10 @@ def test_a_hold_that_the_block_ended_is_left_alone(
     assert balances(client, store) == expected
 
 
-def test_the_block_can_refuse_goods_that_are_gone(connect: Any, store: str) -> None:
+def test_a_hold_whose_units_a_till_has_sold_is_refused_and_released(connect: Any, store: str) -> None:
     client = connect()
-
-    def sell() -> None:
-        with client.holding(cart(store)) as hold:
-            client.sale(store, "A", {"qty": 8})
-            client.confirm(hold["holdId"], {"ifShort": "REFUSE"})
-
-    with pytest.raises(holdfast.InsufficientStockError):
-        sell()
+    with pytest.raises(holdfast.InsufficientStockError), client.holding(cart(store)):
+        client.sale(store, "A", {"qty": 8})
     assert balances(client, store) == (2, 0)
 
 

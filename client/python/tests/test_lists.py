@@ -35,7 +35,7 @@ def test_a_rerouted_order_is_reported_as_moved(connect: Any, store: str) -> None
     client.create_sku({"storeId": other, "itemId": "A", "available": 1})
     client.set_group(store, [store, other])
     lines = [{"groupId": store, "itemId": "A", "qty": 1}]
-    order = client.place_order({"lines": lines, "fulfillment": "DEFERRED", "rerouteGroupId": store})
+    order = client.place_order({"lines": lines, "rerouteGroupId": store})
     client.commit_order(order["orderId"])
     client.count(store, "A", {"counted": 0})
     assert client.reroute_order(order["orderId"])["lines"][0]["storeId"] == other

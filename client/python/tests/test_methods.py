@@ -73,12 +73,11 @@ def test_groups_holds_and_blocks(connect: Any, store: str) -> None:
 
 def test_orders(connect: Any, store: str) -> None:
     client = connect()
-    order_id = client.place_order(
-        {"lines": lines(store, 1), "fulfillment": "DEFERRED", "reference": store, "ttlSeconds": 60}
-    )["orderId"]
-    client.replace_order_lines(order_id, {"lines": lines(store, 3)})
+    order_id = client.place_order({"lines": lines(store, 1), "reference": store, "ttlSeconds": 60})["orderId"]
+    hold_id = client.replace_order_lines(order_id, {"lines": lines(store, 3)})["holdId"]
     assert client.extend_order(order_id, 600)["expiresInMs"] > 60_000
-    assert client.pay_order(order_id, {"paymentId": "p1", "outcome": "SUCCEEDED"})["status"] == "PAID"
+    payment = {"paymentId": "p1", "outcome": "SUCCEEDED", "holdId": hold_id}
+    assert client.pay_order(order_id, payment)["status"] == "PAID"
     client.sale(store, "A", {"qty": 8})
     assert [it["orderId"] for it in client.orders_at_risk(store, "A")] == [order_id]
     client.fulfil_order(order_id, {"fulfillmentId": "f1", "lines": lines(store, 2)})
@@ -89,10 +88,15 @@ def test_orders(connect: Any, store: str) -> None:
     assert [it["status"] for it in client.orders(reference=store)] == ["FULFILLED"]
 
 
-def test_the_order_service_is_not_bypassed(connect: Any, store: str) -> None:
+def test_the_order_service_is_not_bypassed(connect: Any, admin: holdfast.Client, store: str) -> None:
     client = connect(endpoints=os.environ["HOLDFAST_ORDER"])
-    # Only the service gives an order a default deadline.
-    assert all(client.place_order({"lines": lines(store, 1)})["expiresAt"] for _ in range(3))
+    # Without the cluster's default, only the service gives an order a deadline.
+    default = admin.request("GET", "/config")["defaultOrderTtlMs"]
+    admin.request("PUT", "/config", {"defaultOrderTtlMs": 0})
+    try:
+        assert all(client.place_order({"lines": lines(store, 1)})["expiresAt"] for _ in range(3))
+    finally:
+        admin.request("PUT", "/config", {"defaultOrderTtlMs": default})
 
 
 def test_transfers(connect: Any, store: str) -> None:

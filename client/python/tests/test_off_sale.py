@@ -33,6 +33,7 @@ def test_a_stop_sale_lists_open_and_shipped_orders(connect: Any, store: str) -> 
     basket = {"lines": [{"storeId": store, "itemId": item, "qty": 1}]}
     shipped, *waiting = (client.place_order(basket)["orderId"] for _ in range(3))
     client.pay_order(shipped, {"paymentId": "p1", "outcome": "SUCCEEDED"})
+    client.fulfil_order(shipped, {"fulfillmentId": "f1"})
     assert client.stop_sale(item, {"reason": "recall"})["stopSale"]["reason"] == "recall"
 
     assert item in client.off_sale()["itemIds"]

@@ -22,7 +22,7 @@ def payment(payment_id: str, amount_minor: int) -> holdfast.types.PayOrder:
 
 
 def deferred_order(client: Any, store: str, qty: int, **fields: Any) -> str:
-    body = {"lines": lines(store, qty), "fulfillment": "DEFERRED", **fields}
+    body = {"lines": lines(store, qty), **fields}
     return str(client.place_order(body)["orderId"])
 
 

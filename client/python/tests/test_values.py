@@ -112,7 +112,8 @@ def test_a_list_resumes_although_its_records_leave_the_filter(connect: Any, stor
 def test_pages_from_cursors_make_up_the_list(connect: Any, store: str, name: str) -> None:
     client, query = connect(), {"store_id": store, "item_id": "A", "page_size": 2}
     for _ in range(5):
-        client.place_order(one_unit(store))
+        # The time until a deadline would differ between the reads.
+        client.place_order({**one_unit(store), "expires": False})
     method = getattr(client, name)
     pages = [method(**query).next_page()]
     while pages[-1].next is not None:
