@@ -103,7 +103,7 @@ export class Claims {
 
   /** Growth takes a further hold. Unlike an enlarged one, the sweeper can recognise it after a rollback. */
   private async take({ id, row, qty, allow_backorder }: Shortfall, promised: boolean): Promise<Step> {
-    const command = await this.claim(id, row, qty, promised || allow_backorder);
+    const command = { ...(await this.claim(id, row, qty, promised || allow_backorder)), expires: false };
     if (!promised) return { command };
     // A retired row refuses even a forced hold. The batch is atomic, so nobody else can use the row meanwhile.
     const key = apiRow(row);

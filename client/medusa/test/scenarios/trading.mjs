@@ -26,6 +26,13 @@ export async function tradingTests(site, shop, sweeping) {
     assert.equal(item.stocked_quantity, 2);
   });
 
+  await test("an order's hold has no deadline, although the cluster has a default", async () => {
+    assert.ok((await site.holdfast.request("GET /config")).body.defaultHoldTtlMs > 0);
+    await shop.order(await shop.product("LASTING", 3), 2);
+    const [hold, ...others] = await site.holdfast.holds({ storeId: "LEEDS", itemId: "LASTING" }).toArray();
+    assert.deepEqual([hold.expiresAt, others], [null, []]);
+  });
+
   await test("two lines of one item cannot oversell it, but a backorder can", async () => {
     const product = await shop.product("TWICE", 4);
     const cart = await shop.cart(product, 2, 2);
