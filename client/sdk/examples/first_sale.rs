@@ -1,41 +1,28 @@
-//! Sells two units to the first buyer whose card is accepted.
+//! Sells two mugs, from the cart to their collection.
 
 use std::error::Error;
 
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{ErrorCode, NewSku, NewSourcedHold, Receive, SourcedLineBody};
+use holdfast_sdk::api::{
+    ErrorCode, NewFulfillment, NewOrder, NewSku, NewSourcedHold, Receive, ReportPayment, SourcedLineBody,
+};
 use holdfast_sdk::model::{ItemId, Quantity, StoreId};
 
 /// Run it after `. .holdfast/env`.
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), Box<dyn Error>> {
     let client = Client::from_env()?;
-    let (store, item) = (StoreId::new("EXAMPLE")?, ItemId::new("MUG")?);
-    let row = NewSku::new(store.clone(), item.clone(), 0);
-    match client.create_sku(&row).await {
+    let (store, item, two) = (StoreId::new("EXAMPLE")?, ItemId::new("MUG")?, Quantity::new(2)?);
+    match client.create_sku(&NewSku::new(store.clone(), item.clone(), 0)).await {
         Err(error) if error.code() != Some(ErrorCode::SkuExists) => return Err(error.into()),
-        _ => client.receive(&store, &item, &Receive::new(Quantity::new(2)?)).await?,
+        _ => client.receive(&store, &item, &Receive::new(two)).await?,
     };
 
-    let line = SourcedLineBody::of_store(store, item, Quantity::new(2)?);
-    let mut cart = NewSourcedHold::new(vec![line]);
-    cart.ttl_seconds = Some(600);
-    for card in ["expired", "valid"] {
-        match client.with_hold(cart.clone(), async |_hold| charge(card)).await {
-            Ok(payment) => println!("sold: {payment}"),
-            Err(error) => println!("not sold: {error}"),
-        }
-    }
-
-    match client.hold_sourced(cart).await {
-        Err(holdfast_sdk::Error::Refused(problem)) if problem.code == ErrorCode::InsufficientStock => {
-            println!("refused: {} units left", problem.more["lines"][0]["available"]);
-        }
-        other => println!("held: {}", other?.hold_id),
-    }
+    let line = SourcedLineBody::of_store(store, item, two);
+    let cart = client.hold_sourced(NewSourcedHold::new(vec![line])).await?;
+    let id = client.check_out(NewOrder::of_cart(cart.hold_id.parse()?)).await?.order_id.parse()?;
+    let paid = client.report_payment(id, &ReportPayment::succeeded("pay-1".parse()?)).await?;
+    let collected = client.fulfil_order(id, &NewFulfillment::new("pickup-1".parse()?)).await?;
+    println!("{} {}", paid.payments[0].status, collected.status);
     Ok(())
-}
-
-fn charge(card: &str) -> Result<&'static str, Box<dyn Error>> {
-    if card == "valid" { Ok("pay-1") } else { Err("the card was declined".into()) }
 }

@@ -23,11 +23,10 @@ pub async fn main() -> Result<(), Box<dyn Error>> {
 
     let one = Quantity::new(1)?;
     let line = SourcedLineBody::of_group(group, item.clone(), one);
-    let placed = client.check_out(NewOrder::of_lines(vec![line]).deferred()).await?;
+    let placed = client.check_out(NewOrder::of_lines(vec![line])).await?;
     println!("{} at {}", placed.status, placed.lines[0].store_id);
     let id: OrderId = placed.order_id.parse()?;
-    let mut payment = ReportPayment::succeeded("pay-1".parse()?);
-    payment.hold_id = Some(placed.hold_id.parse()?);
+    let payment = ReportPayment::succeeded("pay-1".parse()?);
     println!("{}", client.report_payment(id, &payment).await?.status);
 
     let mut query = OrderQuery::default();
