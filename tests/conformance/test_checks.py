@@ -14,7 +14,7 @@ def stored_order(order_id: str, reference: str) -> Json:
         "orderId": order_id,
         "reference": reference,
         "status": "PAID",
-        "lines": [{**IDS, "confirmed": 2}],
+        "lines": [{**IDS, "reserved": 2}],
         "payments": [{"paymentId": f"pay-{reference}", "status": "ACCEPTED"}],
     }
 
@@ -32,11 +32,11 @@ class CheckerTest(unittest.TestCase):
             after=1,
             feed=[2, 3, 4, 5, 6],
             orders=[stored_order("O-1", "r1")],
-            rows=[{**IDS, "sold": 2, "received": 5, "onHand": 6, "reserved": 0}],
+            rows=[{**IDS, "sold": 0, "received": 5, "onHand": 8, "reserved": 2}],
             ledger=[
                 {"seq": 2, "kind": "RESERVED", **IDS, "qty": 2, "available": 1},
                 {"seq": 3, "kind": "ORDER_PLACED"},
-                {"seq": 4, "kind": "CONFIRMED", **IDS, "qty": 2, "available": 1},
+                {"seq": 4, "kind": "COMMITTED", **IDS, "qty": 2, "available": 1},
                 {"seq": 5, "kind": "ORDER_PAID"},
                 {"seq": 6, "kind": "RECEIVED", **IDS, "qty": 5, "available": 6, "reference": "d3"},
             ],
@@ -86,11 +86,11 @@ class CheckerTest(unittest.TestCase):
 
     def test_a_balance_that_differs_from_the_tally(self) -> None:
         self.history.rows[0]["onHand"] = 11
-        self.assert_rejected("row S1/A has onHand 11, expected 6")
+        self.assert_rejected("row S1/A has onHand 11, expected 8")
 
-    def test_stock_that_stays_reserved(self) -> None:
-        self.history.rows[0]["reserved"] = 2
-        self.assert_rejected("row S1/A has reserved 2, expected 0")
+    def test_stock_that_is_reserved_without_a_paid_order(self) -> None:
+        self.history.rows[0]["reserved"] = 4
+        self.assert_rejected("row S1/A has reserved 4, expected 2")
 
     def test_a_row_that_was_oversold_for_a_moment(self) -> None:
         self.history.ledger[0]["available"] = -1

@@ -54,7 +54,7 @@ def _check_paid_order(order: Order, outcome: Json, body: Json) -> Iterator[str]:
         ("id", body["orderId"], outcome.get("orderId")),
         ("status", body["status"], "PAID"),
         ("payments", payments, [(f"pay-{order.reference}", "ACCEPTED")]),
-        ("sold lines", {Row.of(line): line["confirmed"] for line in body["lines"]}, order.lines),
+        ("reserved lines", {Row.of(line): line["reserved"] for line in body["lines"]}, order.lines),
     ]:
         if actual != expected:
             yield f"order {order.reference} has the {name} {actual}, expected {expected}"
@@ -78,17 +78,16 @@ def _check_receipts(history: History) -> Iterator[str]:
 
 
 def _check_rows(history: History) -> Iterator[str]:
-    sold: Counter[Row] = Counter()
+    paid: Counter[Row] = Counter()
     received: Counter[Row] = Counter()
     for operation in history.operations:
         if isinstance(operation, Receipt):
             received[operation.row] += operation.qty
         elif history.outcomes.get(operation.reference, {}).get("outcome") == "paid":
-            sold.update(operation.lines)
+            paid.update(operation.lines)
     bodies = {Row.of(body): body for body in history.rows}
     for row, opening in history.opening.items():
-        on_hand = opening + received[row] - sold[row]
-        tallies = {"sold": sold[row], "received": received[row], "onHand": on_hand, "reserved": 0}
+        tallies = {"sold": 0, "received": received[row], "onHand": opening + received[row], "reserved": paid[row]}
         for field, expected in tallies.items():
             if (actual := bodies.get(row, {}).get(field)) != expected:
                 yield f"row {row} has {field} {actual}, expected {expected}"
