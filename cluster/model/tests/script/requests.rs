@@ -226,8 +226,10 @@ fn order_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
             }
         }
         "pay" => {
-            let (is_failed, reacquire) = (args.flag("failed"), args.flag("reacquire"));
-            let outcome = if is_failed { PaymentOutcome::Failed } else { PaymentOutcome::Succeeded };
+            use PaymentOutcome::{Authorized, Failed, Pending, Revoked, Succeeded};
+            let reacquire = args.flag("reacquire");
+            let mut others = [Failed, Pending, Authorized, Revoked].into_iter();
+            let outcome = others.find(|it| args.flag(&format!("{it:?}").to_lowercase())).unwrap_or(Succeeded);
             let (payment, amount) = (args.payment()?, args.amount()?);
             match args.parse("hold")?.map(args::hold) {
                 Some(hold) => OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },

@@ -135,6 +135,12 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     }
     options.tagged.merge = args.flag("merged");
     options.tagged.paid = args.flag("already_paid");
+    options.tagged.no_deadline = args.flag("no_deadline");
+    options.tagged.is_default_ttl = args.flag("default_ttl");
+    options.tagged.no_reacquire = args.flag("no_reacquire");
+    options.tagged.within_launches = args.flag("within_launches");
+    options.tagged.refund_failed = args.flag("has_failed");
+    options.tagged.refund_key = args.parse("sent_as")?;
     options.tagged.order_events = args.flag("order_events");
     options.tagged.ranking_buffer = args.parse("ranking")?;
     options.tagged.strategy =

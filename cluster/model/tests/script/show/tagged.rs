@@ -35,7 +35,11 @@ impl Show for TaggedOrder {
                 .chain(refunds)
                 .chain(payments)
                 .chain(held)
-                .chain(causes),
+                .chain(causes)
+                .chain(self.uncaptured.iter().map(|payment| format!("payment {payment} is not captured")))
+                .chain(self.revoked.iter().map(|payment| format!("payment {payment} is revoked")))
+                .chain(self.lacks_payment.then(|| "lacks a payment".to_owned()))
+                .chain(self.is_withheld.then(|| "withheld".to_owned())),
             "\n",
         )
     }
