@@ -8,7 +8,7 @@ use std::sync::Arc;
 use fastrand::Rng;
 use holdfast_model::{Command, History, Key, Record, Request, Seq, StoreId, fingerprint, share_scopes};
 
-use super::draw::{Draw, Habits, read, utc_now};
+use super::draw::{Draw, Habits, RefundKeys, read, utc_now};
 use super::kind::{Family, Kind};
 
 /// The seeded source of requests. Its methods take the current state, and the ledger from record 1 on.
@@ -21,6 +21,9 @@ pub struct Generator {
     sent: Vec<Vec<Request>>,
     /// The rest of the current story, which other commands interrupt.
     story: VecDeque<Command>,
+    /// The kinds that follow the story. Their commands are drawn from the state that it has led to.
+    sequel: Vec<Kind>,
+    refund_keys: RefundKeys,
 }
 
 pub fn keyless(command: Command) -> Request {
@@ -32,8 +35,16 @@ impl Generator {
     pub fn new(seed: u64, excluded: &'static [Kind]) -> Self {
         let mut rng = Rng::with_seed(seed);
         let habits = Habits::new(&mut rng);
-        let mut generator =
-            Self { rng, habits, excluded, deck: Vec::new(), sent: Vec::new(), story: VecDeque::new() };
+        let mut generator = Self {
+            rng,
+            habits,
+            excluded,
+            deck: Vec::new(),
+            sent: Vec::new(),
+            story: VecDeque::new(),
+            sequel: Vec::new(),
+            refund_keys: RefundKeys::default(),
+        };
         generator.change_mix();
         generator
     }
@@ -69,7 +80,7 @@ impl Generator {
     }
 
     fn draw<'a>(&'a mut self, state: &'a History<'a>, ledger: &'a [Record]) -> Draw<'a> {
-        Draw { rng: &mut self.rng, habits: &self.habits, state, ledger }
+        Draw { rng: &mut self.rng, habits: &self.habits, refund_keys: &mut self.refund_keys, state, ledger }
     }
 
     /// The requests that create the first rows, groups and catalog entries.
@@ -128,8 +139,11 @@ impl Generator {
     }
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
-        if self.story.is_empty() && self.chance(9) {
-            let story = self.draw(state, ledger).story();
+        if self.story.is_empty() && self.sequel.is_empty() && self.chance(8) {
+            let mut draw = self.draw(state, ledger);
+            let (story, sequel) =
+                if draw.chance(6) { draw.payment_story() } else { (draw.story(), Vec::new()) };
+            self.sequel = sequel;
             self.begin(story, state);
         }
         if !self.story.is_empty()
@@ -140,7 +154,8 @@ impl Generator {
         }
         loop {
             for _ in 0..self.deck.len() {
-                let kind = self.deck[self.rng.usize(..self.deck.len())];
+                let next = if self.story.is_empty() && !self.chance(6) { self.sequel.pop() } else { None };
+                let kind = next.unwrap_or_else(|| self.deck[self.rng.usize(..self.deck.len())]);
                 // Single draws seldom meet all the conditions of a move.
                 if kind == Kind::Reroute && self.story.is_empty() {
                     let story = self.draw(state, ledger).short_pick_story();

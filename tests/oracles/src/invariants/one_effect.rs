@@ -55,7 +55,7 @@ impl Effects {
 
 fn dedup_ids(request: &Request) -> Vec<DedupId> {
     let key = request.key.map(|key| DedupId::Key(key.id));
-    let own = match &request.command {
+    let own = match request.command.plain() {
         Command::Reserve { hold, .. } => Some(DedupId::Hold(*hold)),
         Command::Transfer { transfer, .. } => Some(DedupId::Transfer(*transfer)),
         Command::Order { order, action: OrderAction::Place { .. } } => Some(DedupId::Order(*order)),

@@ -251,7 +251,7 @@ pub fn play(seed: u64) -> BTreeSet<String> {
         let views = Views::of(&run.live);
         assert_eq!(run.twin.digest(), run.live.digest());
         assert_eq!(Views::of(&run.twin), views);
-        views.check_indexes(&run.live);
+        views.check_indexes(&run.live, &run.consumer);
         run.consumer.check(&views, &run.live);
         if generator.chance(8) {
             run.restored = copy(&run.live);

@@ -1,12 +1,13 @@
 //! Collects the results of every query on a state, and defines a feed consumer that must derive the same stock levels from the ledger
 //! alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_model::{
-    HoldFilter, HoldKind, HoldStatus, HoldView, Incoming, Inventory, MAX_TOTAL, MovementKind, OrderQuery,
-    OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
-    SignalBasis, TradingState, TransferFilter, TransferId, TransferView,
+    HoldFilter, HoldKind, HoldStatus, HoldView, Incoming, Inventory, MAX_TOTAL, MovementKind, OrderEvent,
+    OrderEventKind, OrderId, OrderQuery, OrderSelection, OrderStatus, OrderView, PairAvailability, PaymentId,
+    Record, RowFilter, RowKey, RowView, Scan, Signal, SignalBasis, TradingState, TransferFilter, TransferId,
+    TransferView,
 };
 
 use crate::commands::{ITEMS, parsed};
@@ -70,7 +71,7 @@ impl Views {
     }
 
     /// Checks that the lists are complete, and that each index selects what a filter over the whole list selects.
-    pub fn check_indexes(&self, inventory: &Inventory) {
+    pub fn check_indexes(&self, inventory: &Inventory, consumer: &Consumer) {
         let stats = inventory.stats();
         // An open request is listed in place of its hold.
         assert_eq!(
@@ -87,23 +88,61 @@ impl Views {
         };
         check(OrderSelection::Open, None, &is_open);
         check(OrderSelection::AwaitingFulfillment, None, &|order| {
-            is_open(order) && order.hold.detail.kind == HoldKind::Committed
+            is_open(order) && order.hold.detail.kind == HoldKind::Committed && !consumer.is_withheld(order)
         });
         check(OrderSelection::RefundDue, None, &OrderView::is_refund_due);
         check(OrderSelection::All, Some(&reference), &|order| order.reference.as_ref() == Some(&reference));
     }
 }
 
-/// A change-feed consumer that tracks whether each row is low or out of stock, using only its opening stock and stock-level signals.
+/// A change-feed consumer that tracks whether each row is low or out of stock, using only its opening stock and stock-level signals. It
+/// also tracks which orders have lost a payment.
 #[derive(Default)]
 pub struct Consumer {
     /// Whether each row is out of stock, and whether it is low on stock.
     levels: BTreeMap<RowKey, [bool; 2]>,
     incoming: BTreeMap<(RowKey, TransferId), Incoming>,
+    /// The payments that count towards the price of their orders.
+    accepted: BTreeSet<(OrderId, PaymentId)>,
+    /// The orders of which such a payment was revoked after goods had left, and that have not been committed since.
+    revoked: BTreeSet<OrderId>,
 }
 
 impl Consumer {
+    fn follow_payments(&mut self, event: &OrderEvent) {
+        use OrderEventKind::{Committed, Paid, PartlyPaid, PaymentAuthorized, PaymentRevoked, RefundDue};
+        if event.kind == Committed {
+            self.revoked.remove(&event.order);
+        }
+        let Some(payment) = event.payment.clone().map(|id| (event.order, id)) else { return };
+        match event.kind {
+            Committed | Paid | PartlyPaid | PaymentAuthorized => _ = self.accepted.insert(payment),
+            RefundDue => _ = self.accepted.remove(&payment),
+            PaymentRevoked
+                if self.accepted.remove(&payment)
+                    && matches!(event.status, OrderStatus::Committed | OrderStatus::Fulfilled) =>
+            {
+                self.revoked.insert(event.order);
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether the remaining units of an order must stay in their stores, because no final payment has followed a revoked one.
+    fn is_withheld(&self, order: &OrderView) -> bool {
+        let deposits = order.detail.iter().flat_map(|it| &it.progress).flat_map(|it| &it.deposits);
+        let is_final = |id: &PaymentId| {
+            self.accepted.contains(&(order.order, id.clone())) && deposits.clone().all(|it| it != id)
+        };
+        self.revoked.contains(&order.order) && !order.payments.iter().any(|it| is_final(&it.id))
+    }
+
     pub fn follow(&mut self, records: &[Record]) {
+        for record in records {
+            if let Record::Order(event) = record {
+                self.follow_payments(event);
+            }
+        }
         for movement in records.iter().filter_map(Record::movement) {
             let row = RowKey { store: movement.store.clone(), item: movement.item.clone() };
             if movement.kind == MovementKind::Created {

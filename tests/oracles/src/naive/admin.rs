@@ -1,8 +1,8 @@
 //! The commands that change settings, trim the ledger and raise the model version, and the reads of global state.
 
 use holdfast_model::{
-    ClusterTime, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal, Seq,
-    Setting, Stats, TransferStatus,
+    ClusterTime, Command, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal,
+    Seq, Setting, Stats, TransferStatus, VERSION_10,
 };
 
 use super::{Decision, Naive};
@@ -57,6 +57,14 @@ impl Naive {
             keys: count(self.keys.len()),
             events: count(self.events.len()),
         }
+    }
+
+    /// Model version 10 refuses a default deadline for holds before it looks at the request's idempotency key.
+    pub(super) fn unknown_setting(&self, command: &Command) -> Option<Refusal> {
+        let Command::Configure { changes } = command.plain() else { return None };
+        let is_unknown = self.model_version == VERSION_10
+            && changes.iter().any(|it| it.setting == Setting::DefaultHoldTtlMs);
+        is_unknown.then_some(Refusal::ModelVersion { current: VERSION_10, supported: VERSION_10 + 1 })
     }
 
     pub(super) fn configure(&mut self, changes: &[ConfigChange], receipt_notices: Option<bool>) -> Decision {
@@ -122,11 +130,9 @@ fn setting_of(config: &mut Config, setting: Setting) -> &mut u64 {
         Setting::MaxDeadLetters => &mut config.max_dead_letters,
         Setting::DeadLetterCapBytes => &mut config.dead_letter_cap_bytes,
         Setting::MaxDeadLetterBytes => &mut config.max_dead_letter_bytes,
-        Setting::RecentHistoryBytes
-        | Setting::LedgerRetentionMs
-        | Setting::LedgerRetentionBytes
-        | Setting::DefaultOrderTtlMs
-        | Setting::DefaultHoldTtlMs => {
+        Setting::DefaultOrderTtlMs => &mut config.retention.unpaid_order_ms,
+        Setting::DefaultHoldTtlMs => &mut config.retention.hold_ms,
+        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
             unreachable!("the generator does not draw {setting:?}")
         }
     }

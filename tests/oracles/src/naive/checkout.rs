@@ -20,7 +20,11 @@ pub struct PaymentReport<'a> {
     pub options: &'a TaggedOptions,
 }
 
-fn has_other_basket(hold: &Hold, expected: &[ExpectedLine]) -> bool {
+/// Whether a payment may be for other lines than those of `hold`.
+fn has_other_basket(order: &Order, hold: &Hold, expected: &[ExpectedLine]) -> bool {
+    if expected.is_empty() {
+        return order.has_grown;
+    }
     let mut difference: BTreeMap<&ItemId, i128> = BTreeMap::new();
     for line in &hold.lines {
         *difference.entry(&line.row.item).or_default() += i128::from(line.requested);
@@ -28,7 +32,7 @@ fn has_other_basket(hold: &Hold, expected: &[ExpectedLine]) -> bool {
     for line in expected {
         *difference.entry(&line.item_id).or_default() -= i128::from(line.qty.get());
     }
-    !expected.is_empty() && difference.values().any(|&units| units != 0)
+    difference.values().any(|&units| units != 0)
 }
 
 impl Naive {
@@ -126,7 +130,7 @@ impl Naive {
             }
             OrderStatus::Cancelled => return Err(RefundCause::OrderCancelled),
             OrderStatus::Expired if !report.reacquire => return Err(RefundCause::OrderExpired),
-            _ if has_other_basket(&hold, &report.options.expected_lines) => {
+            _ if has_other_basket(order, &hold, &report.options.expected_lines) => {
                 return Err(RefundCause::LinesChanged);
             }
             OrderStatus::Expired => self.reacquire(&hold, None, attribution.clone()).is_ok(),

@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Cause, ClusterTime, Command, HoldDetail, HoldId, HoldLineView, HoldStatus, HoldView, Line, MAX_TOTAL,
-    MovementKind, OrderId, Outcome, Owner, Refusal, RowKey, Seq, ShortLine,
+    MovementKind, OrderId, Outcome, Owner, Refusal, RowKey, Seq, ShortLine, TaggedOptions, VERSION_10,
 };
 
 use super::rows::signed;
@@ -245,7 +245,7 @@ impl Naive {
     }
 
     pub(super) fn reserve(&mut self, command: &Command, attribution: Attribution) -> Decision {
-        let Command::Reserve { hold: id, lines, ttl_ms, allow_partial, owner } = command else {
+        let Command::Reserve { hold: id, lines, ttl_ms, allow_partial, owner } = command.plain() else {
             unreachable!("called only for `Reserve`")
         };
         let merged = merge(lines);
@@ -270,10 +270,22 @@ impl Naive {
         if !short.is_empty() && (!allow_partial || granted.iter().all(|line| line.granted == 0)) {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
-        let deadline = ttl_ms.map(|ttl_ms| self.now.plus(ttl_ms));
+        let deadline = self.deadline(*ttl_ms, self.config.retention.hold_ms, &command.options().tagged);
         let parts: Vec<_> = granted.iter().map(|line| (line.row.clone(), line.granted)).collect();
         self.claim(&parts, |naive| naive.make(*id, hold_request, (None, deadline), granted, &attribution))?;
         Ok((self.hold_outcome(*id), None))
+    }
+
+    /// The deadline of a new hold. A default of 0 means none, and model version 10 ignores a request for none.
+    pub(super) fn deadline(
+        &self,
+        ttl_ms: Option<u64>,
+        default_ms: u64,
+        options: &TaggedOptions,
+    ) -> Option<ClusterTime> {
+        let has_default = default_ms > 0 && !(options.no_deadline && self.model_version > VERSION_10);
+        let default_ms = has_default.then_some(default_ms.min(self.config.max_ttl_ms));
+        ttl_ms.or(default_ms).map(|ttl_ms| self.now.plus(ttl_ms))
     }
 
     pub(super) fn check_shape(&self, hold_request: &HoldRequest) -> Result<(), Refusal> {

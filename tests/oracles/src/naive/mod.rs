@@ -5,7 +5,8 @@
 //! rolling back. It shares only data types and the derivation of ids with the real model.
 //!
 //! It has the basic commands on rows, holds, orders, transfers and the registry, under the rules of model versions 10 and 11. At version
-//! 10, receipt notices must be off. It keeps what the real model archives. `mixed` tests the other commands.
+//! 10, receipt notices must be off. Its payments only succeed or fail, and it keeps what the real model archives. `mixed`
+//! tests the other commands.
 
 mod admin;
 mod backorders;
@@ -119,6 +120,9 @@ impl Naive {
     }
 
     fn decide(&mut self, request: &Request) -> Reply {
+        if let Some(refusal) = self.unknown_setting(&request.command) {
+            return Reply { result: Err(refusal), seq: Seq(0), replayed: false };
+        }
         if let Some(reply) = self.reply_for_key(request) {
             return reply;
         }

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind, OrderId,
-    OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentState, Reason, ReasonCode, Record,
-    Reference, RefundCause, Refusal, RowKey, Seq, ShortLine, StoreId, TaggedOptions, UtcMillis,
+    ClusterTime, HoldId, ItemId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind,
+    OrderId, OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentState, Reason, ReasonCode,
+    Record, Reference, RefundCause, Refusal, RowKey, Seq, ShortLine, StoreId, TaggedOptions, UtcMillis,
+    VERSION_10,
 };
 
 use super::backorders::Claim;
@@ -30,6 +31,8 @@ pub struct Order {
     created_at: UtcMillis,
     pub(super) paid_at: Option<UtcMillis>,
     pub(super) claims: Vec<Claim>,
+    /// Whether an item's total has risen under model version 11.
+    pub(super) has_grown: bool,
 }
 
 /// A request to replace an order's lines. It is recorded even if it changed nothing.
@@ -61,7 +64,7 @@ impl Naive {
         match action {
             OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
                 let terms = (*ttl_ms, owner.clone(), reference.clone());
-                self.place(id, *hold, lines, terms, attribution)
+                self.place(id, *hold, lines, terms, options, attribution)
             }
             OrderAction::ReplaceLines { hold, lines } => self.replace_lines(id, *hold, lines, attribution),
             OrderAction::Pay { payment, outcome, amount, reacquire } => {
@@ -200,6 +203,7 @@ impl Naive {
         hold: HoldId,
         lines: &[Line],
         (ttl_ms, owner, reference): (Option<u64>, Option<Owner>, Option<Reference>),
+        options: &TaggedOptions,
         attribution: &Attribution,
     ) -> Decision {
         let merged = merge(lines);
@@ -217,7 +221,7 @@ impl Naive {
         merged?;
         self.check_shape(&hold_request)?;
         self.check_goods(&hold_request.lines, &[])?;
-        let deadline = ttl_ms.map(|ttl_ms| self.now.plus(ttl_ms));
+        let deadline = self.deadline(ttl_ms, self.config.retention.unpaid_order_ms, options);
         self.claim(&hold_request.lines, |naive| {
             naive.take_goods(hold, hold_request.clone(), id, deadline, attribution);
         })?;
@@ -237,6 +241,7 @@ impl Naive {
             created_at: self.utc_now(),
             paid_at: None,
             claims: Vec::new(),
+            has_grown: false,
         };
         self.orders.push(order);
         self.queue(id, &[]);
@@ -362,6 +367,11 @@ impl Naive {
         let unchanged = Vec::from_iter(
             own.iter().filter(|line| hold_request.lines.contains(line)).map(|(row, _)| row.clone()),
         );
+        let has_grown = self.model_version > VERSION_10
+            && hold_request
+                .lines
+                .iter()
+                .any(|(row, _)| of_item(&hold_request.lines, &row.item) > of_item(&own, &row.item));
         let first = self.ledger.len();
         let reason = Reason::new("the order's lines were replaced").expect("a reason");
         let giving_back = Attribution {
@@ -380,7 +390,7 @@ impl Naive {
                 it.reason = Reason::new("another line of the order changed").ok();
             }
         }
-        self.change_order(id, |order| order.hold = hold);
+        self.change_order(id, |order| (order.hold, order.has_grown) = (hold, order.has_grown || has_grown));
         self.queue(id, &own);
         self.record_event(id, OrderEventKind::LinesReplaced, None, attribution);
         let stores = self.stores_of(&[old.id, hold]);
@@ -458,6 +468,10 @@ impl Naive {
         self.keep_payment(id, refunded);
         self.order_done(id)
     }
+}
+
+fn of_item(lines: &[(RowKey, u64)], item: &ItemId) -> u128 {
+    lines.iter().filter(|(row, _)| row.item == *item).map(|(_, qty)| u128::from(*qty)).sum()
 }
 
 pub(super) fn of_row(lines: &[(RowKey, u64)], row: &RowKey) -> u64 {

@@ -73,9 +73,9 @@ fn from_naive(expected: &mut Reply, actual: &Reply) {
     match (&mut expected.result, &actual.result) {
         (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual))) => copy_refund_keys(order, actual),
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
-            let receipt_notices = config.retention.receipt_notices;
-            config.retention = actual.retention;
-            config.retention.receipt_notices = receipt_notices;
+            let own = std::mem::replace(&mut config.retention, actual.retention);
+            config.retention.receipt_notices = own.receipt_notices;
+            (config.retention.unpaid_order_ms, config.retention.hold_ms) = (own.unpaid_order_ms, own.hold_ms);
         }
         _ => {}
     }

@@ -1,11 +1,11 @@
 //! Proptest strategies for each family of commands.
 
 use holdfast_model::{
-    Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId, Description, Direction,
-    Event, EventId, Fact, FactKind, ItemId, LetterAction, LetterBody, Line, MAX_KEY_STORES, MAX_TOTAL,
-    MODEL_VERSION, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason, ReceiptKind,
-    Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction, SubscriptionId,
-    UtcMillis, VERSION_10,
+    ARCHIVE_VERSION, Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId,
+    Description, Direction, Event, EventId, Fact, FactKind, ItemId, LetterAction, LetterBody, Line,
+    MAX_KEY_STORES, MAX_TOTAL, MODEL_VERSION, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome,
+    Quantity, Reason, ReceiptKind, Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId,
+    SubscriptionAction, SubscriptionId, UtcMillis, VERSION_10,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -361,16 +361,13 @@ fn change(scale: Scale) -> impl Strategy<Value = ConfigChange> {
         Setting::MaxOrderPayments | Setting::MaxSubscriptions | Setting::MaxDeadLetters => 1..=3_u64,
         Setting::DeadLetterCapBytes => 1_024..=1_700_u64,
         Setting::MaxDeadLetterBytes => 1..=60_u64,
-        Setting::RecentHistoryBytes
-        | Setting::LedgerRetentionMs
-        | Setting::LedgerRetentionBytes
-        | Setting::DefaultOrderTtlMs
-        | Setting::DefaultHoldTtlMs => {
-            unreachable!("`Setting::ALL` lacks {setting:?}")
+        Setting::DefaultOrderTtlMs | Setting::DefaultHoldTtlMs => 0..=30_000_u64,
+        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
+            unreachable!("the naive model has no archive, so {setting:?} is not drawn")
         }
     };
     let outside = units(scale, 0, 59_999);
-    let setting = select(&Setting::ALL[..]);
+    let setting = select(Vec::from_iter(Setting::all().filter(|it| it.model_version() != ARCHIVE_VERSION)));
     (setting, any::<proptest::sample::Index>(), outside, prop::bool::weighted(0.1)).prop_map(
         move |(setting, index, outside, is_outside)| {
             let (least, most) = within(setting).into_inner();

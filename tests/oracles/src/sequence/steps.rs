@@ -1,6 +1,8 @@
 //! Proptest strategies for steps: the number of requests per entry, the passage of time, and retries.
 
-use holdfast_model::{Actor, Command, ConfigChange, ItemId, MODEL_VERSION, Setting, StoreId, VERSION_10};
+use holdfast_model::{
+    Actor, Command, ConfigChange, ItemId, MODEL_VERSION, Setting, StoreId, USUAL_TTL_MS, VERSION_10,
+};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
@@ -31,34 +33,41 @@ fn setup_step() -> impl Strategy<Value = Step> {
     let expiries = one_of![3 => Just(1_u64), 1 => 2..=3_u64];
     let limits = (expiries, 2..=6_u64, 4..=40_u64, 60..=75_u64);
     let openings = vec(0..=12_u64, STORES.len() * ITEMS.len() - 1);
-    (limits, openings, VERSION_10..=MODEL_VERSION).prop_map(|(limits, openings, version)| {
-        let (expiries, lines, records, seconds) = limits;
-        let window = seconds * 1000;
-        let set = |setting, value| ConfigChange { setting, value };
-        let changes = vec![
-            set(Setting::ExpiriesPerEntry, expiries),
-            set(Setting::MaxHoldLines, lines),
-            set(Setting::MaxOrderPayments, lines / 2),
-            set(Setting::MaxSubscriptions, lines / 2),
-            set(Setting::MaxDeadLetters, lines / 2),
-            set(Setting::DeadLetterCapBytes, 1024 + 20 * records),
-            set(Setting::MaxDeadLetterBytes, records),
-            set(Setting::KeyTableCapBytes, records * 64),
-            set(Setting::EventTableCapBytes, records.div_ceil(2) * 64),
-            set(Setting::KeyWindowMs, window),
-            set(Setting::EndedWindowMs, window),
-            set(Setting::EventWindowMs, window),
-        ];
-        let mut commands = vec![Command::RaiseModelVersion { to: version }, Command::Configure { changes }];
-        let rows = STORES.iter().flat_map(|store| ITEMS.iter().map(move |item| (store, item)));
-        commands.extend(rows.zip(openings).map(|((store, item), opening)| Command::CreateSku {
-            store: StoreId::new(store).expect("a store"),
-            item: ItemId::new(item).expect("an item"),
-            opening,
-        }));
-        let draft = |command| Draft::New { command, key: None, is_generated: false, actor: None };
-        Step { passes_ms: 0, utc_offset_ms: None, drafts: commands.into_iter().map(draft).collect() }
-    })
+    let default_ttl_ms = || select(&[0, 0, 8_000, USUAL_TTL_MS][..]);
+    let defaults = (default_ttl_ms(), default_ttl_ms());
+    (limits, openings, defaults, VERSION_10..=MODEL_VERSION).prop_map(
+        |(limits, openings, defaults, version)| {
+            let (expiries, lines, records, seconds) = limits;
+            let window = seconds * 1000;
+            let set = |setting, value| ConfigChange { setting, value };
+            let mut changes = vec![
+                set(Setting::ExpiriesPerEntry, expiries),
+                set(Setting::MaxHoldLines, lines),
+                set(Setting::MaxOrderPayments, lines / 2),
+                set(Setting::MaxSubscriptions, lines / 2),
+                set(Setting::MaxDeadLetters, lines / 2),
+                set(Setting::DeadLetterCapBytes, 1024 + 20 * records),
+                set(Setting::MaxDeadLetterBytes, records),
+                set(Setting::KeyTableCapBytes, records * 64),
+                set(Setting::EventTableCapBytes, records.div_ceil(2) * 64),
+                set(Setting::KeyWindowMs, window),
+                set(Setting::EndedWindowMs, window),
+                set(Setting::EventWindowMs, window),
+                set(Setting::DefaultOrderTtlMs, defaults.0),
+            ];
+            changes.extend((version > VERSION_10).then_some(set(Setting::DefaultHoldTtlMs, defaults.1)));
+            let mut commands =
+                vec![Command::RaiseModelVersion { to: version }, Command::Configure { changes }];
+            let rows = STORES.iter().flat_map(|store| ITEMS.iter().map(move |item| (store, item)));
+            commands.extend(rows.zip(openings).map(|((store, item), opening)| Command::CreateSku {
+                store: StoreId::new(store).expect("a store"),
+                item: ItemId::new(item).expect("an item"),
+                opening,
+            }));
+            let draft = |command| Draft::New { command, key: None, is_generated: false, actor: None };
+            Step { passes_ms: 0, utc_offset_ms: None, drafts: commands.into_iter().map(draft).collect() }
+        },
+    )
 }
 
 fn step(scale: Scale) -> impl Strategy<Value = Step> {

@@ -198,11 +198,15 @@ impl Writer {
     }
 }
 
-/// Gives some payments, confirms and settings their options. The request's `number` chooses them, so that shrinking works.
+/// Gives some holds, orders, payments, confirms and settings their options. The request's `number` chooses them, so that shrinking works.
 fn with_checks(command: Command, inventory: &Inventory, number: usize) -> Command {
     let order = match command {
         Command::Order { order, action: OrderAction::Pay { .. } } => inventory.order(order),
         Command::Confirm { .. } => None,
+        Command::Reserve { ttl_ms: None, .. }
+        | Command::Order { action: OrderAction::Place { ttl_ms: None, .. }, .. } => {
+            return command.with_tagged(|options| options.no_deadline = number.is_multiple_of(3));
+        }
         Command::Configure { .. } => {
             // The reference model raises no receipt notices, which version 10 does while they are on.
             let is_on = !number.is_multiple_of(3) && inventory.model_version() > VERSION_10;
@@ -239,10 +243,8 @@ fn change(command: &mut Command, field: ChangedField) {
             *owner = if owner.is_some() { None } else { Some(Owner::new("other").expect("an owner")) };
         }
         (Command::Order { action: OrderAction::Pay { outcome, .. }, .. }, ChangedField::Flag) => {
-            *outcome = match outcome {
-                PaymentOutcome::Succeeded => PaymentOutcome::Failed,
-                _ => PaymentOutcome::Succeeded,
-            };
+            let has_failed = *outcome == PaymentOutcome::Failed;
+            *outcome = if has_failed { PaymentOutcome::Succeeded } else { PaymentOutcome::Failed };
         }
         (
             Command::Reserve { ttl_ms, .. }

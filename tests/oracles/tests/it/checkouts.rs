@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, IfShort, Inventory, MODEL_VERSION, MovementKind, OrderAction, OrderEventKind, OrderStatus,
-    Outcome, Record, Refusal, Reply, VERSION_9, VERSION_10,
+    Cause, Command, IfShort, Inventory, MODEL_VERSION, MovementKind, OrderAction, OrderEventKind,
+    OrderStatus, Outcome, Record, Refusal, Reply, Request, VERSION_9, VERSION_10,
 };
 use holdfast_oracles::commands::{Kind, Rules, Run};
 
@@ -12,7 +12,7 @@ use crate::commands::recordings;
 
 const SEEDS: u64 = 800;
 
-const OUTCOMES: [&str; 20] = [
+const OUTCOMES: &[&str] = &[
     "short Checkout",
     "short Commit",
     "short Confirm",
@@ -33,6 +33,26 @@ const OUTCOMES: [&str; 20] = [
     "short line accepted",
     "short line of a forced hold",
     "order from before the raise",
+    "second checkout",
+    "edit without a version",
+    "unknown refund key",
+    "refund of an uncaptured payment",
+    "withheld",
+    "launch",
+    "Pay: PaymentAuthorized, Placed",
+    "Pay: Committed, Committed",
+    "Pay: PaymentRevoked, Placed",
+    "Pay: PaymentRevoked, Committed",
+    "Pay: PaymentRevoked, Fulfilled",
+    "Pay: LinesRefunded",
+    "Pay: LinesCancelled",
+    "Pay: RefundWithdrawn",
+    "Refund: RefundFailed",
+    "RefundLines: RefundFailed",
+    "RequestRefund: RefundWithdrawn",
+    "DismissRefund: RefundWithdrawn",
+    "Pay removes the deadline",
+    "Commit reserves again",
 ];
 
 #[test]
@@ -49,9 +69,12 @@ fn many_seeds_reach_every_outcome_of_checkout_and_payment() {
             let is_checked = state.model_version() >= VERSION_10;
             let mut first = ledger.len();
             ledger.extend(state.apply(&entry).records);
-            for (request, reply) in
-                entry.requests.iter().zip(&replies).filter(|(_, reply)| is_checked && !reply.replayed)
-            {
+            for (request, reply) in entry.requests.iter().zip(&replies).filter(|_| is_checked) {
+                let mut count = |outcome| *reached.entry(outcome).or_default() += 1;
+                if reply.replayed {
+                    is_second_checkout(request, reply).then(|| count("second checkout".to_owned()));
+                    continue;
+                }
                 let end = first.max(ledger.partition_point(|record| record.seq() <= reply.seq));
                 let (command, records) = (&request.command, &ledger[first..end]);
                 for outcome in [
@@ -59,15 +82,42 @@ fn many_seeds_reach_every_outcome_of_checkout_and_payment() {
                     of_move(command, records),
                     of_exemption(command, records, &ledger, &state),
                 ] {
-                    outcome.into_iter().for_each(|outcome| *reached.entry(outcome).or_default() += 1);
+                    outcome.into_iter().for_each(&mut count);
                 }
+                records.iter().filter_map(|record| of_record(Kind::of(command), record)).for_each(count);
                 first = end;
             }
         }
     }
     println!("{reached:?}");
-    let missed = Vec::from_iter(OUTCOMES.into_iter().filter(|outcome| !reached.contains_key(*outcome)));
+    let missed = Vec::from_iter(OUTCOMES.iter().filter(|outcome| !reached.contains_key(**outcome)));
     assert!(missed.is_empty(), "never reached {missed:?}: {reached:?}");
+}
+
+/// Whether a checkout without an order id has got the order that its cart became under another id.
+fn is_second_checkout(request: &Request, reply: &Reply) -> bool {
+    let (Command::Order { order, .. }, Ok(Outcome::Order(view))) = (request.command.plain(), &reply.result)
+    else {
+        return false;
+    };
+    request.command.cart().is_some() && *order != view.order
+}
+
+fn of_record(command: Kind, record: &Record) -> Option<String> {
+    use OrderEventKind::{Committed, PaymentAuthorized, PaymentRevoked};
+    Some(match record {
+        Record::Order(it) if matches!(it.kind, Committed | PaymentAuthorized | PaymentRevoked) => {
+            format!("{command:?}: {:?}, {:?}", it.kind, it.status)
+        }
+        Record::Order(it) => format!("{command:?}: {:?}", it.kind),
+        Record::Movement(it) => match (command, it.kind, &it.cause) {
+            (Kind::Pay, MovementKind::Extended, Cause::Hold { expires_at: None, .. }) => {
+                "Pay removes the deadline".to_owned()
+            }
+            (Kind::Commit, MovementKind::Reserved, _) => "Commit reserves again".to_owned(),
+            _ => return None,
+        },
+    })
 }
 
 fn of_reply(command: &Command, reply: &Reply) -> Option<String> {
@@ -79,6 +129,25 @@ fn of_reply(command: &Command, reply: &Reply) -> Option<String> {
     let outcome = match (&reply.result, command.plain()) {
         (Err(Refusal::InsufficientStock { .. }), _) if is_of_hold => return Some(format!("short {kind:?}")),
         (Err(Refusal::TotalsChanged { .. }), _) if kind == Kind::Checkout => "other basket",
+        (Err(Refusal::VersionConflict { .. }), _) if kind == Kind::Edit && options.if_version.is_none() => {
+            "edit without a version"
+        }
+        (Err(Refusal::UnknownRefund { refund }), _)
+            if kind == Kind::Refund && options.refund_key.as_ref() == Some(refund) =>
+        {
+            "unknown refund key"
+        }
+        (Err(Refusal::RefundNotDue { .. }), _) if kind == Kind::RefundLines => {
+            "refund of an uncaptured payment"
+        }
+        (Err(Refusal::OrderConflict { state: OrderStatus::Committed, .. }), _) if kind == Kind::Fulfil => {
+            "withheld"
+        }
+        (Err(refusal), _)
+            if kind == Kind::Confirm && options.within_launches && refusal.launch().is_some() =>
+        {
+            "launch"
+        }
         (Ok(_), _) if kind == Kind::Checkout && !options.expected_lines.is_empty() => "expected basket",
         (Ok(_), _) if kind == Kind::RequestRefund && options.paid => "paid refund",
         (Ok(_), _) if kind == Kind::Subscribe && options.order_events => "order events",

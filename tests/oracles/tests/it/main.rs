@@ -6,6 +6,7 @@ mod checkouts;
 mod commands;
 mod launches;
 mod mixed;
+mod payments;
 #[cfg(feature = "planted-bugs")]
 mod planted;
 mod recordings;

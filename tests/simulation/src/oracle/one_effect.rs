@@ -7,8 +7,9 @@ use std::ops::RangeInclusive;
 
 use fastrand::Rng;
 use holdfast_model::{
-    Action, Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderEventKind, OrderId,
-    PaymentOutcome, ReasonCode, Record, Refusal, Reply, Request, Seq, Setting, StoreId, Target, TransferId,
+    Action, Amount, Applied, ClusterTime, Command, Entry, EventId, HoldId, MovementKind, OrderAction,
+    OrderEventKind, OrderId, PaymentOutcome, ReasonCode, Record, Refusal, Reply, Request, Seq, Setting,
+    StoreId, Target, TransferId,
 };
 
 /// The id of a record that clients can read.
@@ -97,8 +98,11 @@ impl OneEffect {
         let (mut retried, mut next_seq) = (Vec::new(), applied.records.first().map_or(Seq(0), Record::seq));
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
             let is_applied = reply.result.is_ok() && !reply.replayed;
-            let has_effect = is_applied && reply.seq.0 > 0;
             let ids = ids_of(request);
+            let mut records = applied.records.iter().filter(|it| (next_seq..=reply.seq).contains(&it.seq()));
+            // A report with a better amount may adjust the refunds of its payment, but must not book the payment again.
+            let is_restated = self.has_better_amount(request, &ids, now) && records.all(is_about_refund);
+            let has_effect = is_applied && reply.seq.0 > 0 && !is_restated;
             for id in &ids {
                 let Some(first) = self.first_request(id, now) else { continue };
                 if has_effect {
@@ -146,6 +150,14 @@ impl OneEffect {
         Ok(retried)
     }
 
+    /// Whether `request` raises an authorization, or states the amount that an earlier success lacked.
+    fn has_better_amount(&self, request: &Request, ids: &[Id], now: ClusterTime) -> bool {
+        let Some(id @ Id::Payment(_, _, outcome)) = ids.first() else { return false };
+        self.first_request(id, now).map(amount_of).is_some_and(|first| {
+            amount_of(request) > first && (first.is_none() || *outcome == PaymentOutcome::Authorized)
+        })
+    }
+
     fn disputes_again(&self, request: &Request, reply: &Reply) -> bool {
         let Err(Refusal::OrderConflict { order, .. }) = reply.result else { return false };
         let mut payments = request.command.options().charged_back.iter();
@@ -189,6 +201,27 @@ fn is_valid_for_retry(id: &Id, reply: &Reply, reversed: &BTreeSet<OrderId>) -> b
             reply.replayed || reversed.contains(order)
         }
         _ => reply.replayed,
+    }
+}
+
+fn amount_of(request: &Request) -> Option<Amount> {
+    match request.command.plain() {
+        Command::Order {
+            action: OrderAction::Pay { amount, .. } | OrderAction::PayForHold { amount, .. },
+            ..
+        } => *amount,
+        _ => None,
+    }
+}
+
+/// Whether a record concerns a refund, or is an expiry, which any command may follow.
+fn is_about_refund(record: &Record) -> bool {
+    use OrderEventKind::{Expired, LinesCancelled, LinesRefunded, RefundDue, RefundWithdrawn};
+    match record {
+        Record::Order(event) => {
+            matches!(event.kind, Expired | LinesCancelled | LinesRefunded | RefundDue | RefundWithdrawn)
+        }
+        Record::Movement(movement) => movement.kind == MovementKind::Expired,
     }
 }
 

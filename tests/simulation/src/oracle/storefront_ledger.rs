@@ -13,7 +13,7 @@ use holdfast_model::{
 #[derive(Default)]
 pub struct StorefrontLedger {
     rows: BTreeMap<RowKey, Balances>,
-    kinds: BTreeMap<HoldId, HoldKind>,
+    kinds: BTreeMap<(HoldId, RowKey), HoldKind>,
     in_transit: BTreeMap<TransferId, (RowKey, u64)>,
     orders: BTreeMap<OrderId, OrderStatus>,
     replay: Replay,
@@ -83,17 +83,19 @@ impl StorefrontLedger {
             self.in_transit
                 .insert(incoming.transfer, (RowKey { store: incoming.to, ..key.clone() }, incoming.qty));
         }
-        let (row, qty) = (self.rows.entry(key).or_default(), movement.qty);
+        let (row, qty) = (self.rows.entry(key.clone()).or_default(), movement.qty);
         let (available, reserved) = effect(movement);
         row.available += available;
         row.reserved += reserved;
         if let Cause::Hold { hold, .. } = movement.cause {
-            let kind = self.kinds.entry(hold).or_default();
+            let kind = self.kinds.entry((hold, key)).or_default();
             match (movement.kind, *kind) {
                 (MovementKind::Committed, _) => {
                     (*kind, row.committed) = (HoldKind::Committed, row.committed + qty);
                 }
                 (MovementKind::Blocked, _) => (*kind, row.blocked) = (HoldKind::Block, row.blocked + qty),
+                // A revoked payment releases its order's committed units, and reserves them again.
+                (MovementKind::Reserved, _) => *kind = HoldKind::Reservation,
                 (_, HoldKind::Committed) => row.committed += reserved,
                 (_, HoldKind::Block) => row.blocked += reserved,
                 _ => {}

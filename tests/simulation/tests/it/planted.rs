@@ -43,6 +43,9 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::UnpricedRefundIgnored
         | Bug::PaidForGoodsThatAreGone
         | Bug::RefundedForGoodsThatAreThere
+        | Bug::AuthorizedForGoodsThatAreGone
+        | Bug::RevokedOrderStaysPaid
+        | Bug::RefundsExceedCapture
         | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],

@@ -4,6 +4,7 @@ mod encodings;
 mod json;
 mod late_retry;
 mod picks;
+mod refunds;
 mod retry;
 
 use std::fmt::{self, Debug};
@@ -14,6 +15,7 @@ use holdfast_model::{
 };
 pub use late_retry::RefusedRequests;
 use picks::PickCheck;
+use refunds::RefundCheck;
 pub use retry::{check_replayed, check_retry, is_stored};
 
 /// A check that failed.
@@ -81,6 +83,7 @@ pub struct Checker {
     replay: Replay,
     compact: CompactReplay,
     picks: PickCheck,
+    refunds: RefundCheck,
 }
 
 impl Default for Checker {
@@ -97,6 +100,7 @@ impl Checker {
             replay: Replay::starting_at(start),
             compact: CompactReplay::starting_at(start),
             picks: PickCheck::default(),
+            refunds: RefundCheck::default(),
         }
     }
 
@@ -138,6 +142,7 @@ impl Checker {
         self.check_balances(applied)?;
         check_sellable(state, applied)?;
         self.picks.check(state, entry, applied)?;
+        self.refunds.check(state, applied)?;
         Ok(loaded)
     }
 

@@ -2,6 +2,7 @@
 
 mod admin;
 mod holds;
+mod money;
 mod options;
 mod orders;
 mod rows;
@@ -17,6 +18,7 @@ use holdfast_model::{
     Action, ApiKeyAction, Command, History, Inventory, LetterAction, Record, RowKey, Seq, SubscriptionAction,
     UtcMillis,
 };
+pub use money::RefundKeys;
 pub use values::{ITEMS, parsed};
 
 use super::kind::Kind;
@@ -53,6 +55,7 @@ type Drawn<T = Command> = Result<T, Kind>;
 pub struct Draw<'a> {
     pub rng: &'a mut Rng,
     pub habits: &'a Habits,
+    pub refund_keys: &'a mut RefundKeys,
     pub state: &'a History<'a>,
     pub ledger: &'a [Record],
 }

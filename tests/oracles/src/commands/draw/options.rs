@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{
     Action, Command, CommandOptions, ExpectedLine, HoldView, IfShort, LetterCause, LetterKind, Line,
-    MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState, QtyCounts, Reporter, Rerouting, RowKey,
-    SignalBasis, SourcedLine, Strategy, Target, Unit,
+    MAX_METADATA_ENTRIES, Metadata, OrderAction, OrderView, PaymentState, QtyCounts, Reporter, Rerouting,
+    RowKey, SignalBasis, SourcedLine, Strategy, Target, Unit,
 };
 
 use super::values::quantity;
@@ -71,6 +71,8 @@ const SCANNING: &[K] = &[
 ];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const BUYING: &[K] = &[K::Place, K::Checkout, K::Pay, K::PayForHold];
+const CREATING: &[K] = &[K::Reserve, K::ReserveSourced, K::Place, K::Checkout];
+const REFUNDING: &[K] = &[K::Refund, K::RefundLines];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
 const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
 const IMPORTING: &[K] = &[K::CreateSku, K::Count, K::Receive, K::Fact, K::Adjust];
@@ -85,6 +87,19 @@ const UNDOABLE: &[K] = &[
 ];
 const POLICIES: &[K] = &[K::SetPolicy, K::SetLowStock];
 
+/// Whether the payment that `command` reports is a deposit, if its order knows it.
+fn is_known_deposit(command: &Command, order: &OrderView) -> Option<bool> {
+    let Command::Order {
+        action: OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. },
+        ..
+    } = command.plain()
+    else {
+        return None;
+    };
+    let mut deposits = order.detail.iter().flat_map(|it| &it.progress).flat_map(|it| &it.deposits);
+    order.payments.iter().any(|it| it.id == *payment).then(|| deposits.any(|it| it == payment))
+}
+
 impl Draw<'_> {
     pub fn with_options(&mut self, command: Command) -> Command {
         let (kind, is_careless, percent) = (K::of(&command), self.is_careless(), self.habits.option_percent);
@@ -93,9 +108,10 @@ impl Draw<'_> {
         let target = command.properties().target;
         let is_request = command.options().tagged.requested;
         let order = if let Target::Order(order) = target { self.state.order(order) } else { None };
+        order.iter().for_each(|order| self.refund_keys.note(order));
 
         let mut options = CommandOptions::default();
-        options.occurred_at = on(MOVING).then(|| self.past());
+        options.occurred_at = (on(MOVING) || (on(PAYING) && self.rng.bool())).then(|| self.past());
         options.force = on(&[K::Confirm, K::Fulfil]);
         options.from_block =
             on(&[K::Transfer, K::Ship]).then(|| self.open_block().ok()).flatten().map(|it| it.hold);
@@ -117,7 +133,9 @@ impl Draw<'_> {
             options.metadata = self.metadata();
         }
         let is_first_payment = order.as_ref().is_some_and(|order| order.payments.is_empty());
-        options.partial = on(PAYING) || (is_first_payment && on(PAYING));
+        let known =
+            order.as_ref().and_then(|order| is_known_deposit(&command, order)).filter(|_| !is_careless);
+        options.partial = known.unwrap_or_else(|| on(PAYING) || (is_first_payment && on(PAYING)));
         options.no_refund = on(CANCELLING) && self.rng.bool();
         if let Some(order) = order.as_ref().filter(|_| on(CANCELLING) && self.rng.bool()) {
             options.charged_back = self.several(|draw| draw.payment_of(order, PaymentState::Accepted));
@@ -131,7 +149,7 @@ impl Draw<'_> {
         let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
         let version =
             version.or_else(|| self.entry_version(&command)).or_else(|| self.document_version(target));
-        tagged.if_version = on(version.map(|_| kind).as_slice())
+        tagged.if_version = (on(version.map(|_| kind).as_slice()) || on(&[K::Edit]))
             .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
         tagged.run = on(IMPORTING).then(|| self.run());
         tagged.book_entry = on(COUNTING);
@@ -174,11 +192,17 @@ impl Draw<'_> {
         if on(BUYING) {
             tagged.expected_lines = self.expected_lines(&command, order.map(|order| order.hold));
         }
-        tagged.merge = on(PAYING);
+        tagged.merge = on(PAYING) || on(PAYING);
         tagged.paid = on(&[K::RequestRefund]) || on(&[K::RequestRefund]);
         tagged.order_events = on(&[K::Subscribe]) || on(&[K::Subscribe]);
         tagged.receipt_notices = (on(&[K::Configure]) || on(&[K::Configure])).then(|| self.rng.bool());
         tagged.blind = on(&[K::OpenStocktake]) || on(&[K::OpenStocktake]);
+        tagged.no_deadline = on(CREATING) && self.rng.bool();
+        tagged.is_default_ttl = on(CREATING);
+        tagged.no_reacquire = on(&[K::Commit]);
+        tagged.refund_key = (on(REFUNDING) || on(REFUNDING)).then(|| self.refund_key(&command));
+        tagged.within_launches = on(&[K::Confirm, K::Pay, K::PayForHold]);
+        tagged.refund_failed = on(REFUNDING) || on(REFUNDING);
         command.with_options(options)
     }
 

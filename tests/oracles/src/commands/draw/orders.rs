@@ -1,30 +1,20 @@
-//! Commands on orders.
+//! Commands on the goods of orders. `money` has their payments and refunds.
 
 use holdfast_model::{
-    Action, Checkout, Command, EditRequest, FulfillmentMode, Goods, HoldKind, HoldStatus, Line, OrderAction,
-    OrderId, OrderStatus, OrderView, Owed, PaymentId, PaymentOutcome, PaymentState, Record, Reference,
-    Refund, ReturnRequest, RowKey, StoreEventKind,
+    Checkout, Command, EditRequest, FulfillmentMode, Goods, HoldId, HoldKind, HoldStatus, Line, OrderAction,
+    OrderId, OrderStatus, OrderView, Record, Reference, ReturnRequest, RowKey, StoreEventKind,
 };
 
 use super::rows::count_as_empty;
 use super::values::{parsed, quantity};
 use super::{Draw, Drawn, Kind};
 
-fn on(order: &OrderView, action: OrderAction) -> Command {
+pub(super) fn on(order: &OrderView, action: OrderAction) -> Command {
     Command::Order { order: order.order, action }
 }
 
 fn is_committed(order: &OrderView) -> bool {
     order.hold.status == HoldStatus::Held && order.hold.detail.kind == HoldKind::Committed
-}
-
-/// A withdrawn refund may have been on its way, and so be paid all the same.
-fn refunds(order: &OrderView) -> impl Iterator<Item = &Refund> {
-    order.detail.iter().flat_map(|detail| detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds))
-}
-
-fn held_refunds(order: &OrderView) -> impl Iterator<Item = &Owed> {
-    order.detail.iter().flat_map(|detail| &detail.tagged.held_refunds).map(|held| &held.of)
 }
 
 impl Draw<'_> {
@@ -39,7 +29,7 @@ impl Draw<'_> {
     }
 
     /// Usually an open order. Payments and cancellations also arrive after the end.
-    fn open_order(&mut self) -> Drawn<OrderView> {
+    pub(super) fn open_order(&mut self) -> Drawn<OrderView> {
         let is_late = self.chance(4);
         let ended = is_late.then(|| self.known_order(|it| it.hold.status != HoldStatus::Held)).flatten();
         ended.or_else(|| self.known_order(|it| it.hold.status == HoldStatus::Held)).ok_or(Kind::Checkout)
@@ -53,11 +43,6 @@ impl Draw<'_> {
         self.known_order(|it| it.hold.lines.iter().any(|line| line.confirmed > 0)).ok_or(Kind::Fulfil)
     }
 
-    pub fn payment_of(&mut self, order: &OrderView, state: PaymentState) -> PaymentId {
-        let known = self.prefer(order.payments.iter(), |payment| payment.state == state);
-        known.map_or_else(|| self.label("p", 6), |payment| payment.id.clone())
-    }
-
     pub fn place(&mut self) -> Command {
         let (hold, lines, ttl_ms) = (self.new_hold(), self.lines(), self.maybe(2, Self::ttl_ms));
         let owner = self.maybe(3, |draw| draw.label("cart", 2));
@@ -66,16 +51,20 @@ impl Draw<'_> {
     }
 
     pub fn checkout(&mut self) -> Command {
-        let goods = match self.maybe(2, Self::cart) {
-            Some(Ok(cart)) => Goods::Cart(cart.hold),
-            _ => Goods::Lines { hold: self.new_hold(), lines: self.sourced_lines() },
+        let cart = match self.rng.u8(..12) {
+            0 => self.known_order(|_| true).map(|checked_out| checked_out.hold.hold),
+            1..7 => self.cart().ok().map(|cart| cart.hold),
+            _ => None,
         };
+        let goods = cart
+            .map_or_else(|| Goods::Lines { hold: self.new_hold(), lines: self.sourced_lines() }, Goods::Cart);
+        let derived = cart.filter(|_| self.rng.bool()).map(HoldId::checkout_order);
         let mode = if self.chance(6) { FulfillmentMode::Immediate } else { FulfillmentMode::Deferred };
         let mut checkout = Checkout::new(goods, mode);
         (checkout.ttl_ms, checkout.reference) = (self.maybe(2, Self::ttl_ms), self.note());
         checkout.owner = self.maybe(3, |draw| draw.label("cart", 2));
         Command::Order {
-            order: OrderId::from_uuid(self.uuid()),
+            order: derived.unwrap_or_else(|| OrderId::from_uuid(self.uuid())),
             action: OrderAction::Checkout(Box::new(checkout)),
         }
     }
@@ -97,29 +86,8 @@ impl Draw<'_> {
         Ok(on(&order, action))
     }
 
-    pub fn pay(&mut self, names_hold: bool) -> Drawn {
-        let order = self.open_order()?;
-        let (payment, reacquire) = (self.payment_of(&order, PaymentState::Failed), self.rng.bool());
-        let outcome = if self.chance(8) { PaymentOutcome::Failed } else { PaymentOutcome::Succeeded };
-        let amount = (!self.chance(5)).then(|| self.amount());
-        let action = if names_hold {
-            let hold = if self.chance(5) { self.new_hold() } else { order.hold.hold };
-            OrderAction::PayForHold { hold, payment, outcome, amount, reacquire }
-        } else {
-            OrderAction::Pay { payment, outcome, amount, reacquire }
-        };
-        Ok(on(&order, action))
-    }
-
     pub fn cancel(&mut self) -> Drawn {
         Ok(on(&self.open_order()?, OrderAction::Cancel { reason: self.note() }))
-    }
-
-    pub fn refund(&mut self) -> Drawn {
-        let withdrawn = |it: &OrderView| it.detail.as_ref()?.tagged.withdrawn_payments.first().cloned();
-        let order = self.known_order(|it| it.is_refund_due() || withdrawn(it).is_some()).ok_or(Kind::Pay)?;
-        let payment = withdrawn(&order).unwrap_or_else(|| self.payment_of(&order, PaymentState::RefundDue));
-        Ok(on(&order, OrderAction::Refund { payment }))
     }
 
     pub fn extend_order(&mut self) -> Drawn {
@@ -128,7 +96,9 @@ impl Draw<'_> {
 
     pub fn commit(&mut self) -> Drawn {
         let fits = |it: &OrderView| {
-            it.status == OrderStatus::Placed && it.fulfillment() == FulfillmentMode::Deferred
+            let lacks_payment = it.detail.as_ref().is_some_and(|detail| detail.tagged.lacks_payment);
+            (lacks_payment || matches!(it.status, OrderStatus::Placed | OrderStatus::Expired))
+                && it.fulfillment() == FulfillmentMode::Deferred
         };
         Ok(on(&self.known_order(fits).ok_or(Kind::Checkout)?, OrderAction::Commit))
     }
@@ -146,59 +116,6 @@ impl Draw<'_> {
         let (refund, lines) = (self.maybe(2, |draw| draw.label("r", 3)), self.open_parts(&order.hold));
         let (amount, reason) = (self.maybe(2, Self::amount), self.note());
         Ok(on(&order, OrderAction::CancelLines { refund, lines, amount, reason }))
-    }
-
-    pub fn refund_lines(&mut self) -> Drawn {
-        let fits = |it: &Refund| it.is_due() || it.amount.is_none();
-        let order = self.known_order(|it| refunds(it).any(fits)).ok_or(Kind::CancelLines)?;
-        let known = self.prefer(refunds(&order), |it| fits(it));
-        let refund = known.map_or_else(|| self.label("r", 3), |refund| refund.id.clone());
-        Ok(on(&order, OrderAction::RefundLines { refund }))
-    }
-
-    fn paid_order(&mut self) -> Drawn<OrderView> {
-        self.known_order(|it| it.payments.iter().any(|it| it.state != PaymentState::Failed)).ok_or(Kind::Pay)
-    }
-
-    pub fn request_refund(&mut self) -> Drawn {
-        let order = self.paid_order()?;
-        let payment = self.maybe(2, |draw| draw.payment_of(&order, PaymentState::Accepted));
-        let (refund, amount, reason) = (self.label("r", 5), self.amount(), self.note());
-        Ok(Action::Refund { order: order.order, refund, amount, payment, reason }.into())
-    }
-
-    pub fn chargeback(&mut self) -> Drawn {
-        let order = match self.maybe(2, |draw| draw.known_order(OrderView::is_refund_due)).flatten() {
-            Some(owing) => owing,
-            None => self.paid_order()?,
-        };
-        let known = self.prefer(order.payments.iter(), |payment| payment.state != PaymentState::Failed);
-        let payment = known.map_or_else(|| self.label("p", 6), |payment| payment.id.clone());
-        Ok(Action::Chargeback { order: order.order, payment }.into())
-    }
-
-    pub fn reverse_chargeback(&mut self) -> Drawn {
-        let disputed = |it: &OrderView| it.detail.as_ref()?.progress.as_ref()?.charged_back.last().cloned();
-        let order = self.known_order(|it| disputed(it).is_some()).ok_or(Kind::Chargeback)?;
-        let payment = disputed(&order).unwrap_or_else(|| self.label("p", 6));
-        Ok(Action::ReverseChargeback { order: order.order, payment }.into())
-    }
-
-    /// A hand-over for an order that has ended holds its refund.
-    fn held_refund(&mut self) -> Drawn<(OrderId, Owed)> {
-        let order = self.known_order(|it| held_refunds(it).next().is_some()).ok_or(Kind::FulfillmentEvent)?;
-        let known = self.prefer(held_refunds(&order), |_| true).cloned();
-        Ok((order.order, known.unwrap_or_else(|| Owed::Refund(self.label("r", 3)))))
-    }
-
-    pub fn release_refund(&mut self) -> Drawn {
-        let (order, refund) = self.held_refund()?;
-        Ok(Action::ReleaseRefund { order, refund, amount: self.maybe(2, Self::amount) }.into())
-    }
-
-    pub fn dismiss_refund(&mut self) -> Drawn {
-        let (order, refund) = self.held_refund()?;
-        Ok(Action::DismissRefund { order, refund }.into())
     }
 
     /// The reference or the id of an order, which may be yet to come.

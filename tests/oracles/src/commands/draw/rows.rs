@@ -1,9 +1,9 @@
 //! Commands on stock rows and the catalog, facts, reversals and voids.
 
 use holdfast_model::{
-    Action, CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances, MovementKind,
-    Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, SUPPLIER_RETURN, ScaleLabel,
-    StoreEventKind, Strategy, Unit,
+    Action, CatalogItem, Command, ConfigChange, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances,
+    MovementKind, Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, SUPPLIER_RETURN,
+    ScaleLabel, Setting, StoreEventKind, Strategy, Unit,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
@@ -37,6 +37,11 @@ impl Draw<'_> {
             if !self.is_careless() {
                 commands.push(Command::CreateSku { store: parsed(store), item: parsed(item), opening });
             }
+        }
+        // The defaults of a real cluster would outlast a run.
+        for setting in [Setting::DefaultOrderTtlMs, Setting::DefaultHoldTtlMs] {
+            let change = self.maybe(3, |draw| ConfigChange { setting, value: 1000 * draw.rng.u64(5..40) });
+            commands.extend(change.map(|change| Command::Configure { changes: vec![change] }));
         }
         if self.habits.has_catalog {
             commands.extend([ITEMS[2], ITEMS[0]].map(|item| self.catalog_entry(parsed(item))));

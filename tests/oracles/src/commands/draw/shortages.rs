@@ -3,6 +3,7 @@
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Fact, FactKind, FulfillmentMode, Goods, IfShort, Line,
     Occurred, OrderAction, OrderId, OrderStatus, PaymentId, PaymentOutcome, ReceiptKind, Rerouting, RowKey,
+    StoreChange, TradingState,
 };
 
 use super::Draw;
@@ -60,7 +61,7 @@ impl Draw<'_> {
     fn loss_and_recovery(&mut self, row: RowKey) -> (Command, Command) {
         let RowKey { store, item } = row.clone();
         let on_hand = quantity(self.state.row(&store, &item).map_or(1, |view| view.on_hand().unsigned_abs()));
-        match self.rng.u8(..6) {
+        match self.rng.u8(..7) {
             0 => {
                 let stop = |reason| Action::SetStopSale { item: item.clone(), reason }.into();
                 (stop(Some(self.text())), stop(None))
@@ -72,6 +73,13 @@ impl Draw<'_> {
                     Command::Unblock { hold, lines: None, write_off: false, reason: None, reference: None },
                 )
             }
+            2 => [TradingState::Closed, TradingState::Open]
+                .map(|state| {
+                    let mut change = StoreChange::default();
+                    change.state = Some(state);
+                    Command::from(Action::PutStore { store: store.clone(), change })
+                })
+                .into(),
             _ => {
                 let delivery = FactKind::Receipt(on_hand, ReceiptKind::Delivery);
                 (count_as_empty(row), Fact::new(store, item, delivery, Occurred::Unstated).into_command())
@@ -81,7 +89,7 @@ impl Draw<'_> {
 
     /// One of several reports of a payment, of which only some have its amount.
     fn merged_report(&mut self, order: OrderId, payment: &PaymentId) -> Command {
-        let outcome = if self.chance(5) { PaymentOutcome::Failed } else { PaymentOutcome::Succeeded };
+        let outcome = if self.rng.bool() { self.outcome() } else { PaymentOutcome::Succeeded };
         let action = OrderAction::Pay {
             payment: payment.clone(),
             outcome,

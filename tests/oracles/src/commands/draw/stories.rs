@@ -31,6 +31,9 @@ impl Draw<'_> {
         if self.chance(8) {
             return self.held_refund_story();
         }
+        if self.chance(12) {
+            return self.launch_story();
+        }
         let mut commands = match self.rng.u8(..10) {
             0..3 => self.order_story(),
             3 | 4 => self.delivery_story(),

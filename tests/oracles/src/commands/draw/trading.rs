@@ -1,8 +1,11 @@
 //! Commands that take stores and items off sale, and the details of catalog entries.
 
-use holdfast_model::{Action, Command, ItemDetails, Reference, StoreChange, TradingState};
+use holdfast_model::{
+    Action, Checkout, Command, CommandOptions, FulfillmentMode, Goods, ItemDetails, Line, Merge,
+    MergeBalances, OrderAction, Reference, StoreChange, TradingState,
+};
 
-use super::{Draw, parsed};
+use super::{Draw, ITEMS, parsed};
 
 impl Draw<'_> {
     pub fn put_store(&mut self) -> Command {
@@ -27,6 +30,51 @@ impl Draw<'_> {
     pub fn set_launch(&mut self) -> Command {
         let (starts_at, limit_per_owner) = (self.maybe(3, Self::future), self.maybe(2, Self::qty));
         Action::SetLaunch { item: self.item_or_kit(), starts_at, limit_per_owner }.into()
+    }
+
+    /// A cart is older than the launches of two items, which may be merged before it is bought, often after its expiry.
+    pub(super) fn launch_story(&mut self) -> Vec<Command> {
+        let (hold, line, owner) = (self.new_hold(), self.line(), Some(self.label("cart", 2)));
+        let other = parsed(ITEMS[usize::from(line.item.as_str() == ITEMS[0])]);
+        let items = [line.item.clone(), other];
+        let ttl_ms = Some(self.one_of(&[1000, 5000, 20_000]));
+        let mut commands =
+            vec![Command::Reserve { hold, lines: vec![line.clone()], ttl_ms, allow_partial: false, owner }];
+        for item in items.clone() {
+            let (starts_at, limit_per_owner) = (self.maybe(6, Self::future), Some(self.qty()));
+            commands.push(Action::SetLaunch { item, starts_at, limit_per_owner }.into());
+        }
+        if self.rng.bool() {
+            let lines = self.several(|draw| {
+                let item = items[draw.rng.usize(..2)].clone();
+                Line { store: line.store.clone(), item, qty: draw.qty() }.into()
+            });
+            commands.push(Command::ReplaceHoldLines { hold, lines });
+        }
+        if self.rng.bool() {
+            let first = self.rng.usize(..2);
+            let merge = Merge::new(items[first].clone(), items[1 - first].clone(), Some(MergeBalances::Add));
+            commands.push(Action::Merge(merge).into());
+        }
+        if self.rng.bool() {
+            let mut options = CommandOptions::default();
+            (options.occurred_at, options.tagged.within_launches) =
+                (self.maybe(2, Self::past), self.rng.bool());
+            commands.push(Command::Confirm { hold, lines: None, reacquire: true }.with_options(options));
+        } else {
+            let on = |action| Command::Order { order: hold.checkout_order(), action };
+            let checkout = Checkout::new(Goods::Cart(hold), FulfillmentMode::Deferred);
+            commands.push(on(OrderAction::Checkout(Box::new(checkout))));
+            let lines = vec![Line { store: self.store(), qty: self.qty(), ..line }];
+            commands
+                .extend(self.maybe(2, |draw| on(OrderAction::ReplaceLines { hold: draw.new_hold(), lines })));
+            commands.push(on(OrderAction::Commit));
+        }
+        // Most launches end, so that a long run does not end in refusals.
+        commands.extend(
+            items.into_iter().filter(|_| !self.chance(4)).map(|item| Action::EndLaunch { item }.into()),
+        );
+        commands
     }
 
     pub fn item_details(&mut self) -> ItemDetails {

@@ -195,7 +195,7 @@ impl Draw<'_> {
     }
 
     pub fn amount(&mut self) -> Amount {
-        let units = if self.is_extreme() { MAX_TOTAL } else { self.one_of(&[0, 300, 1000]) };
+        let units = if self.is_extreme() { MAX_TOTAL } else { self.one_of(&[0, 100, 300, 700, 1000]) };
         Amount::new(units, parsed(if self.is_careless() { "USD" } else { "EUR" }))
             .expect("the amount is in range")
     }
