@@ -50,6 +50,11 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     if order.payment_due {
         out.line("payment due: goods were handed over, and the order is not paid")?;
     }
+    if order.withheld {
+        out.line(
+            "withheld: a payment was revoked, so its open units cannot leave until order pay or order commit",
+        )?;
+    }
     for (key, value) in &order.metadata {
         out.line(&format!("metadata {key}={value}"))?;
     }

@@ -6,4 +6,5 @@ pub mod deferred_replay;
 pub mod fulfillment;
 pub mod head_office;
 pub mod order_progress;
+pub mod payments;
 pub mod stocktakes;
