@@ -48,7 +48,10 @@ impl Session for Requester {
     async fn place(&mut self, Order { id, owner, rows }: &Order) -> Result<()> {
         let lines =
             rows.map(|row| format!(r#"{{"storeId":"{STORE}","itemId":"ITEM-{row}","qty":1}}"#)).join(",");
-        let body = format!(r#"{{"orderId":"O-{id}","owner":"{owner}","ttlSeconds":3600,"lines":[{lines}]}}"#);
+        // The peers' payments sell the goods too.
+        let body = format!(
+            r#"{{"orderId":"O-{id}","owner":"{owner}","fulfillment":"IMMEDIATE","ttlSeconds":3600,"lines":[{lines}]}}"#
+        );
         self.post("/orders", &body).await.map(drop)
     }
 

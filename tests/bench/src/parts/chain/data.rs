@@ -135,7 +135,7 @@ impl OpenOrder {
 
     pub fn commands(&self, store: usize) -> [Value; 2] {
         let lines = self.items.map(|item| line(store, item));
-        let place = json!({"op": "placeOrder", "orderId": self.id, "fulfillment": "DEFERRED", "owner": self.owner,
+        let place = json!({"op": "placeOrder", "orderId": self.id, "owner": self.owner,
                            "reference": format!("WEB-{}", &self.id[2..10]), "lines": lines});
         [place, payment(&self.id)]
     }

@@ -64,7 +64,8 @@ fn no_buffer(store: usize, item: usize) -> Value {
 /// Places `orders` copies of an order for one unit of `item`, and returns their ids, oldest first.
 async fn place(site: &Site, item: usize, orders: usize, mut order: Value) -> Result<Vec<String>> {
     let ids = Vec::from_iter((0..orders).map(|_| new_order_id()));
-    (order["op"], order["fulfillment"]) = (json!("placeOrder"), json!("DEFERRED"));
+    // Most pre-orders stay unpaid, and must still be reserved when the run is checked.
+    (order["op"], order["expires"]) = (json!("placeOrder"), json!(false));
     for batch in ids.chunks(BATCH_ORDERS) {
         let commands = batch.iter().map(|id| {
             order["orderId"] = json!(id);

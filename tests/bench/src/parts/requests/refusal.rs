@@ -30,7 +30,12 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
         let rows =
             ids.iter().map(|id| json!({"op": "createSku", "storeId": id, "itemId": name, "available": 1}));
         apply(&client, rows.chain([json!({"op": "setGroup", "groupId": name, "storeIds": ids})])).await?;
-        apply(&client, (0..stores).map(|_| order(stores))).await?;
+        let lasting_order = |_| {
+            let mut order = order(stores);
+            order["expires"] = json!(false);
+            order
+        };
+        apply(&client, (0..stores).map(lasting_order)).await?;
     }
     let cases = GROUPS.map(|(name, stores)| {
         Case::micros(name, move |holdfast: &mut Holdfast| refuse(holdfast, stores).boxed_local())

@@ -76,7 +76,7 @@ impl Shop {
         let lines = Vec::from_iter(
             items.iter().map(|&item| json!({"groupId": group, "itemId": item_id(item), "qty": 1})),
         );
-        let order = json!({"orderId": id, "fulfillment": "DEFERRED", "rerouteGroupId": group, "lines": lines,
+        let order = json!({"orderId": id, "rerouteGroupId": group, "lines": lines,
                            "owner": format!("customer-{}", fastrand::u32(..))});
         let is_placed = world.write(what, || self.place(order.clone())).await == Some(true);
         if is_placed {
