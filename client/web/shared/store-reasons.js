@@ -41,6 +41,8 @@ const STORED = {
   CART_EDITED: "the hold's lines were replaced",
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
+  REFUND_AWAITS_CAPTURE: "held until its payment is captured",
+  PAYMENT_REVOKED: "the order's payment was revoked",
   LINE_UNCHANGED: "another line of the order changed",
   WEIGHED,
   DISMISSED,

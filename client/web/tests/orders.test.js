@@ -4,12 +4,15 @@ import {
   awaitsPayment,
   isShort,
   priceOfOpenUnits,
+  receivedPayments,
   refundRefusal,
   refundedUnits,
   restMinor,
+  shownStatus,
   unpricedRefunds,
 } from "../office/screens/orders/order-accounts.js";
 import { personalDataIn } from "../office/screens/orders/personal-data.js";
+import { isRevoked } from "../shared/payments.js";
 
 const euros = (amountMinor) => ({ amountMinor, currency: "EUR" });
 const CARD = { paymentId: "card", status: "ACCEPTED", ...euros(3000) };
@@ -89,4 +92,31 @@ test("a refund is for the units that were cancelled or returned with it, or for 
   const [cancelled, returned] = [[{ itemId: "MUG", qty: 1 }], [{ itemId: "TEA", qty: 2 }]];
   const unitsOf = (refundId, lines) => refundedUnits(order({ returns: [{ returnId: "return", lines: returned }] }), { refundId, lines });
   assert.deepEqual([unitsOf("cancellation", cancelled), unitsOf("return", []), unitsOf("goodwill", [])], [cancelled, returned, []]);
+});
+
+test("an authorization buys a deferred order and can be refunded, although no money has arrived", () => {
+  const payments = [{ ...CARD, status: "AUTHORIZED", captured: false }];
+  const deferred = order({ status: "COMMITTED", payments });
+  assert.deepEqual([awaitsPayment(deferred), restMinor(deferred, "EUR"), receivedPayments(deferred)], [false, 3000, []]);
+  const immediate = order({ status: "PLACED", fulfillment: "IMMEDIATE", payments });
+  assert.deepEqual([awaitsPayment(immediate), restMinor(immediate, "EUR")], [true, 0]);
+});
+
+test("money that was not captured is voided or waits, and is never shown as paid back", () => {
+  const entries = [{ status: "REFUND_DUE" }, { status: "REFUND_DUE", refundId: "r" }, { status: "REFUNDED" }];
+  assert.deepEqual(entries.map(shownStatus), ["REFUND_DUE", "REFUND_DUE", "REFUNDED"]);
+  assert.deepEqual(
+    entries.map((entry) => shownStatus({ ...entry, captured: false })),
+    ["VOID_DUE", "AWAITS_CAPTURE", "VOIDED"],
+  );
+});
+
+test("a revoked payment keeps the goods in the store until the order is paid or committed again", () => {
+  const payments = [{ paymentId: "card", status: "REVOKED" }];
+  const states = [{ status: "PLACED" }, { status: "EXPIRED" }, { status: "COMMITTED", withheld: true }, { status: "COMMITTED" }];
+  assert.deepEqual(
+    states.map((state) => isRevoked({ ...state, payments })),
+    [true, true, true, false],
+  );
+  assert.ok(awaitsPayment(order({ fulfillment: "IMMEDIATE", paymentDue: true, payments })));
 });

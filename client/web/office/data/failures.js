@@ -52,12 +52,14 @@ function launchRefusal({ cause, itemId, startsAt, remaining }) {
 
 /** @type {(problem: Record<string, any>) => boolean} */
 const isStaleProblem = ({ code, cause, failures }) =>
-  (STALE.includes(code) && cause !== "NOT_SHIPPED") || (code === "batch_aborted" && failures.every(isStaleProblem));
+  (STALE.includes(code) && !["NOT_SHIPPED", "PAYMENT_REVOKED"].includes(cause)) ||
+  (code === "batch_aborted" && failures.every(isStaleProblem));
 
 /** @param {Record<string, any>} problem */
 export function problemText(problem) {
   if (isStaleProblem(problem)) return text.stale();
   if (problem.cause === "UNKNOWN_STORE") return text.unknownStore();
+  if (problem.cause === "PAYMENT_REVOKED") return common.paymentRevoked();
   if (LAUNCH_CAUSES.includes(problem.cause)) return launchRefusal(problem);
   const wording = WORDINGS[problem.code]?.(problem);
   if (!wording) return errorText(problem);

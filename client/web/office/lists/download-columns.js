@@ -100,6 +100,7 @@ export function orderColumns() {
     time(orders.placed(), "createdAt"),
     plain(
       text.status(),
+      { when: { withheld: true }, text: orderStatuses.PLACED() },
       { when: { status, "summary.isOpen": false }, text: orderStatuses.PAID() },
       { when: { status, "summary.isReady": true }, text: orderStatuses.READY() },
       { when: { status }, text: orderStatuses.AWAITING_FULFILLMENT() },

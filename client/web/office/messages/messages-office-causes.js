@@ -97,6 +97,11 @@ export const causes = messages({
     es: "Reembolsado aunque la mercadería salió",
     pt: "Reembolsado embora a mercadoria tenha saído",
   },
+  withdrawn_refund_paid: {
+    en: "A refund was paid that was not owed",
+    es: "Se pagó un reembolso que no correspondía",
+    pt: "Foi pago um reembolso que não era devido",
+  },
   possible_substitute: {
     en: "The till may have rung up a substitute",
     es: "La caja puede haber cobrado un sustituto",
@@ -354,6 +359,11 @@ export const remedies = messages({
     en: "The customer may have both the goods and the money. Check the order, and ask for one of them back.",
     es: "El cliente puede tener la mercadería y el dinero. Revise el pedido y reclame una de las dos cosas.",
     pt: "O cliente pode estar com a mercadoria e o dinheiro. Confira o pedido e peça um dos dois de volta.",
+  },
+  withdrawn_refund_paid: {
+    en: "The refund had been withdrawn, or its payment brought no money. Check the order, and ask the customer for the money back.",
+    es: "El reembolso se había retirado, o su pago no trajo dinero. Revise el pedido y reclame el dinero al cliente.",
+    pt: "O reembolso tinha sido retirado, ou o pagamento não trouxe dinheiro. Confira o pedido e peça o dinheiro de volta ao cliente.",
   },
   possible_substitute: {
     en: "Ask the store whether this item replaced an ordered one. If so, have the ordered item counted, and check its refund.",

@@ -25,5 +25,10 @@ export const text = messages({
     es: "El cliente tiene mercadería de este pedido y no ha pagado todo.",
     pt: "O cliente já tem mercadoria deste pedido e não pagou tudo.",
   },
+  handedOverUncaptured: {
+    en: "The customer has goods of this order, and its payment is only authorized. Capture it at your payment provider.",
+    es: "El cliente tiene mercadería de este pedido y su pago solo está autorizado. Captúrelo en su proveedor de pagos.",
+    pt: "O cliente já tem mercadoria deste pedido, e o pagamento está apenas autorizado. Capture-o no provedor de pagamentos.",
+  },
   documents: { en: "Notes and other documents", es: "Albaranes y otros documentos", pt: "Notas e outros documentos" },
 });

@@ -19,6 +19,7 @@ export const MONEY_NOTICES = new Set([
   "refunded_and_charged_back",
   "refund_capped",
   "held_refund_paid",
+  "withdrawn_refund_paid",
   "deposit_unsettled",
   "dispute_won",
 ]);

@@ -94,6 +94,11 @@ export const text = messages({
     es: "Esta tienda no existe. Revise su ID, o pida que la agreguen en la administración.",
     pt: "Esta loja não existe. Confira o ID, ou peça que seja adicionada na administração.",
   },
+  paymentRevoked: {
+    en: "The payment of this order was revoked. Do not hand its goods over until it has been paid again.",
+    es: "El pago de este pedido fue revocado. No entregue la mercadería hasta que se vuelva a pagar.",
+    pt: "O pagamento deste pedido foi revogado. Não entregue a mercadoria até que ele seja pago de novo.",
+  },
   notStarted: {
     en: "The launch of this item has not started.",
     es: "El lanzamiento de este artículo aún no comenzó.",

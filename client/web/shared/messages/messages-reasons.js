@@ -27,6 +27,12 @@ export const reasons = messages({
   ORDER_EDITED: { en: "the order's lines were replaced", es: "se modificó el pedido", pt: "o pedido foi alterado" },
   RETURNED_UNSELLABLE: { en: "returned unsellable", es: "devuelto, no apto para la venta", pt: "devolvido, impróprio para venda" },
   REFUND_HELD: { en: "held for a decision", es: "retenido hasta que se decida", pt: "retido até uma decisão" },
+  REFUND_AWAITS_CAPTURE: {
+    en: "held until its payment is captured",
+    es: "retenido hasta que se capture su pago",
+    pt: "retido até a captura do pagamento",
+  },
+  PAYMENT_REVOKED: { en: "the order's payment was revoked", es: "se revocó el pago del pedido", pt: "o pagamento do pedido foi revogado" },
   DISMISSED: { en: "dismissed", es: "descartado", pt: "dispensado" },
   SUPPLIER_RETURN: { en: "supplier return", es: "devolución al proveedor", pt: "devolução ao fornecedor" },
   MATCHED: { en: "matched with its document", es: "conciliado con su documento", pt: "conciliado com o seu documento" },

@@ -3,6 +3,7 @@
 
 import { rowPath } from "../../../../node/src/dashboard/api.js";
 import { canBeId } from "../../shared/ids.js";
+import { isRevoked } from "../../shared/payments.js";
 import { RequestError } from "../../shared/transport.js";
 import { request } from "./store-connection.js";
 
@@ -17,10 +18,10 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string, reported?: Record<string, number> }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
- *   ready?: { storeId: string, readyAt: string }[], version?: number, rerouteGroupId?: string,
+ *   ready?: { storeId: string, readyAt: string }[], version?: number, rerouteGroupId?: string, withheld?: boolean,
  *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[],
  *   refunds?: { refundId: string, lines?: object[] }[],
- *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
+ *   payments?: { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
  *   received: number, inTransit: number, fromBlockId?: string, reference?: string, version?: number,
@@ -57,6 +58,7 @@ import { request } from "./store-connection.js";
 
 /** Keeps each response small enough to arrive within the request timeout on a slow connection. */
 const MAX_PAGE_SIZE = 1000;
+const ORDER_ID = /^O-[\da-f-]{36}$/;
 
 /**
  * Reads the first `wanted` records of a list, across as many pages as that takes.
@@ -89,6 +91,19 @@ export const listHistory = (store, item, wanted) =>
 
 /** @type {(storeId: string, wanted: number) => Promise<Listing<Order>>} */
 export const listOrdersToPick = (storeId, wanted) => list("/orders", "orders", { storeId, status: "AWAITING_FULFILLMENT" }, wanted);
+
+/**
+ * The store's order with this id or reference, if its payment was revoked. Such an order is not in the copy.
+ * @type {(storeId: string, code: string) => Promise<Order | null>}
+ */
+export async function findRevokedOrder(storeId, code) {
+  if (!canBeId(code)) return null;
+  /** @type {Promise<Order[]>} */
+  const found = ORDER_ID.test(code)
+    ? request(`/orders/${code}`).then((order) => [order])
+    : request(`/orders?${new URLSearchParams({ storeId, reference: code })}`).then(({ orders }) => orders);
+  return (await found.catch(recover([400, 403, 404, 410], []))).find(isRevoked) ?? null;
+}
 
 /** @type {(stocktakeId: string) => string} */
 export const stocktakePath = (stocktakeId) => `/stocktakes/${encodeURIComponent(stocktakeId)}`;
@@ -158,9 +173,10 @@ export const unitsInStore = (line) => line.reserved - (line.backordered ?? 0);
  * Whether the hold or order at `path` still has exactly the open units that `lines` show, and no fewer goods for them.
  * @type {(path: string, lines: Line[]) => Promise<boolean>}
  */
-export async function hasOpenUnits(path, lines) {
-  /** @type {{ lines: Line[] }} */
-  const record = await request(path);
+export const hasOpenUnits = async (path, lines) => showsOpenUnits(await request(path), lines);
+
+/** @type {(record: { lines: Line[] }, lines: Line[]) => boolean} */
+export function showsOpenUnits(record, lines) {
   /** @type {(line: Line, seen: Line) => boolean} */
   const isAsSeen = (line, seen) =>
     line.itemId === seen.itemId && line.reserved === seen.reserved && unitsInStore(line) >= unitsInStore(seen);

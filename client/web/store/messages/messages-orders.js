@@ -247,11 +247,12 @@ export const text = messages({
     pt: "Separado {have} de {wanted}: {name}.",
   },
   order: { en: "Order", es: "Pedido", pt: "Pedido" },
+  paymentRevoked: { en: "Payment revoked", es: "Pago revocado", pt: "Pagamento revogado" },
   nothingLeft: { en: "Nothing left to pick", es: "No queda nada por preparar", pt: "Não há mais nada para separar" },
   orderIsGone: {
-    en: "This order has been handed over, moved or cancelled.",
-    es: "Este pedido fue entregado, trasladado o cancelado.",
-    pt: "Este pedido foi entregue, transferido ou cancelado.",
+    en: "This order has been handed over, moved or cancelled, or it is not paid.",
+    es: "Este pedido fue entregado, trasladado o cancelado, o no está pagado.",
+    pt: "Este pedido foi entregue, transferido ou cancelado, ou não está pago.",
   },
   markReady: { en: "Mark ready", es: "Marcar listo", pt: "Marcar pronto" },
   scanEach: {

@@ -2,9 +2,11 @@
 // Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
 
 import { hasUncertainQuantity } from "../../shared/gs1-separators.js";
+import { text as errors } from "../../shared/messages/messages-errors.js";
 import { text as viewText } from "../../shared/messages/messages-view.js";
 import { beep, rejectScan } from "../../shared/store-toast.js";
 import { unitOf } from "../data/store-amounts.js";
+import { findRevokedOrder } from "../data/store-api.js";
 import { isKit, matchInCluster, matchInCopy } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
@@ -83,6 +85,7 @@ export class Scans {
       const [input] = queue;
       let match = matchInCopy(input.code);
       let isChecked = false;
+      let revoked = null;
       if (!match && !recordWith(input.code) && isOnline()) {
         redraw();
         const lists = catchUp().then(
@@ -93,19 +96,20 @@ export class Scans {
         match = item.status === "fulfilled" ? item.value : null;
         // An item opens without the lists, which a first load brings last.
         isChecked = match !== null || ((await lists) && item.status === "fulfilled");
+        if (!match && !recordWith(input.code)) revoked = await findRevokedOrder(copy.store, input.code).catch(() => null);
         if (queue !== this.#queue) return;
       }
       // Opening a screen must not abandon the scans that were meant for it.
       this.#queue = [];
       queue.shift();
-      this.#deliver(input, match, isChecked);
+      this.#deliver(input, match, isChecked, revoked?.orderId);
       this.#queue = queue;
       redraw();
     }
   }
 
-  /** @type {(input: Input, found: import("../data/store-catalog.js").Match | null, isChecked: boolean) => void} */
-  #deliver({ code, isScan, at }, found, isChecked) {
+  /** @type {(input: Input, found: import("../data/store-catalog.js").Match | null, isChecked: boolean, revokedOrder?: string) => void} */
+  #deliver({ code, isScan, at }, found, isChecked, revokedOrder) {
     const { screen, context } = this.host.current();
     if (scanIntoSheet(code)) return;
     if (document.querySelector("dialog[open]")) return rejectScan(text.scanIgnored());
@@ -122,6 +126,10 @@ export class Scans {
     if (match) return navigate(address({ store: copy.store, item: match.itemId }), { scannedUnits: match.qty });
     const record = recordWith(code);
     if (record) return navigate(address(record));
+    if (revokedOrder) {
+      navigate(address({ store: copy.store, tab: "pick", order: revokedOrder }));
+      return rejectScan(errors.paymentRevoked());
+    }
     // A number that is entered next must not go to the item that was scanned before.
     if (isScan && screen.scan) screen.deselect?.();
     else this.host.showMatches(code);

@@ -3,12 +3,13 @@
 
 import { h } from "../../shared/elements.js";
 import { dateTime } from "../../shared/locale.js";
+import { text as errors } from "../../shared/messages/messages-errors.js";
 import { NOTHING, totalOf, withCount } from "../../shared/quantity.js";
 import { reportedText } from "../../shared/reporters.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
 import { awaitsGoods, isTooHeavy, ordered } from "../../shared/weights.js";
 import { amount, times, totalAmount, unitOf } from "../data/store-amounts.js";
-import { openLines, unitsInStore } from "../data/store-api.js";
+import { findRevokedOrder, openLines, unitsInStore } from "../data/store-api.js";
 import { isKit, nameOf, units } from "../data/store-catalog.js";
 import { copy, redraw } from "../data/store-copy.js";
 import { orders } from "../data/store-records.js";
@@ -62,6 +63,8 @@ import { pickChips } from "./store-sending.js";
 let replaced = "";
 /** @type {{ orderId: string, itemId: string, quantity: Quantity } | null} The line that was scanned last, which a keyed number goes to. */
 let selected = null;
+/** @type {{ orderId: string, revoked: Order | null } | null} What the cluster has said about an order that is not in the copy. */
+let missing = null;
 
 /** @param {string} code */
 export const ordersWithCode = (code) => orders().filter(({ orderId, reference }) => reference === code || orderId === code);
@@ -273,6 +276,12 @@ function progressText(order, lines) {
 
 /** @type {import("../store-route.js").Screen} */
 export const orderScreen = {
+  follows: (_, { order }) => (findOrder(order) ? missing !== null : missing?.orderId !== order),
+
+  async refresh({ route: { store, order: orderId } }) {
+    missing = findOrder(orderId) ? null : { orderId, revoked: await findRevokedOrder(store, orderId) };
+  },
+
   deselect() {
     forgetPickChecks();
     replace("");
@@ -316,6 +325,8 @@ export const orderScreen = {
   render({ caller, route }) {
     const order = findOrder(route.order);
     const back = backLink(text.ordersToPick(), { store: route.store, tab: "pick" });
+    const revoked = !order && missing?.orderId === route.order && missing.revoked;
+    if (revoked) return [back, heading(userText(orderName(revoked))), emptyState(text.paymentRevoked(), errors.paymentRevoked())];
     if (!order) return [back, heading(text.order()), copy.lists.orders ? emptyState(text.nothingLeft(), text.orderIsGone()) : loading()];
     const lines = openLines(order, route.store);
     const have = lines.reduce((sum, line) => sum + picked(order, line), 0);

@@ -4,12 +4,15 @@
 import { h } from "../../shared/elements.js";
 import { tail } from "../../shared/ids.js";
 import { around } from "../../shared/locale.js";
+import { text as errors } from "../../shared/messages/messages-errors.js";
+import { isAuthorized, isRevoked } from "../../shared/payments.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { notify, rejectScan } from "../../shared/store-toast.js";
 import { amount, times, unitOf } from "../data/store-amounts.js";
-import { hasOpenUnits, hasRole, openLines, unitsInStore } from "../data/store-api.js";
+import { hasOpenUnits, hasRole, openLines, showsOpenUnits, unitsInStore } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
+import { request } from "../data/store-connection.js";
 import { changed, copy } from "../data/store-copy.js";
 import { basisOf } from "../data/store-decision.js";
 import { enqueue, waiting } from "../data/store-outbox.js";
@@ -40,7 +43,7 @@ export const orderName = (order) => order.reference || text.orderName({ id: tail
 export const openUnits = (lines) => lines.reduce((sum, line) => sum + line.reserved, 0);
 
 /** @param {Order} order */
-export const isUnpaid = (order) => order.status === "COMMITTED";
+export const isUnpaid = (order) => order.status === "COMMITTED" && !isAuthorized(order);
 
 /**
  * The cluster moves such an order's unpicked units away from an oversold row, which gives the order a new hold.
@@ -303,11 +306,10 @@ export function handOver(seen) {
       ...[...questions.values()].map(({ element }) => element),
     ],
     write,
-    isCurrent: () =>
-      hasOpenUnits(
-        `/orders/${orderId}`,
-        parts.map(({ line, qty }) => needing(line, qty)),
-      ),
+    async isCurrent() {
+      const [latest, needed] = [await request(`/orders/${orderId}`), parts.map(({ line, qty }) => needing(line, qty))];
+      return isRevoked(latest) ? errors.paymentRevoked() : showsOpenUnits(latest, needed);
+    },
     done: () => forgetDraft(order),
   });
   openSheet({ title: isPart ? text.handOverPartTitle() : text.handOverTitle(), subject: orderName(order), submit: text.handOver(), form });

@@ -30,8 +30,9 @@ import { undoAction } from "./store-undo.js";
  * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
  * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
  * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
- * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
- *   conditions cannot: a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
+ * @property {() => Promise<boolean | string>} [isCurrent] Reads whether the record is still as the form shows it. A text says why it is
+ *   not. This covers what a write's conditions cannot: a transfer from a block, goods that were sold in the meantime, and a revoked
+ *   payment. It is skipped offline.
  * @property {(response: any) => string | Promise<string>} [saved] Adds to the message that confirms the write.
  * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
  * @property {() => void} [done] Runs once the write is saved or queued, or a form without one is confirmed.
@@ -92,12 +93,13 @@ export function confirmWrite(write, ticket, { saved, undone }) {
 /** @param {any} error */
 const failureText = (error) => (isTransient(error) ? text.needsConnection() : errorText(error));
 
-/** @param {Form} form */
-async function isOutdated({ isCurrent }) {
+/** @param {Form} form Throws if its record has changed. */
+async function checkIsCurrent({ isCurrent }) {
   // The cluster's record lacks the effects of writes that are still waiting.
-  if (!isCurrent || !isOnline() || waiting().length > 0) return false;
+  if (!isCurrent || !isOnline() || waiting().length > 0) return;
   // If the record cannot be read, the write's own refusal explains why.
-  return (await Promise.race([isCurrent().catch(() => true), connectionChange()])) === false;
+  const result = await Promise.race([isCurrent().catch(() => true), connectionChange().then(() => true)]);
+  if (result !== true) throw new Error(result || CHANGED);
 }
 
 class SheetDialog {
@@ -327,7 +329,7 @@ class SheetDialog {
    */
   async #send(form, write) {
     this.say(text.saving(), "wait");
-    if (await isOutdated(form)) throw new Error(CHANGED);
+    await checkIsCurrent(form);
     form.beforeSave?.();
     const ticket = enqueue(write);
     await ticket.stored;

@@ -51,11 +51,13 @@ async fn add_orders(load: &Load, shelves: &[Shelves]) -> CliResult {
         let stocked = ITEMS[..TRADED_ITEMS]
             .iter()
             .filter(|item| !item.is_weighed() && shelves[store][&item.number] > 4);
-        commands.extend(paid(
-            number,
-            store,
-            &Vec::from_iter(stocked.cycle().skip(number).take(1 + number % 3)),
-        ));
+        let [place, mut pay] =
+            paid(number, store, &Vec::from_iter(stocked.cycle().skip(number).take(1 + number % 3)));
+        // These buyers' cards are charged when they collect.
+        if (20..22).contains(&number) {
+            pay["outcome"] = "AUTHORIZED".into();
+        }
+        commands.extend([place, pay]);
         match number {
             ..16 => commands
                 .push(json!({"op": "fulfilOrder", "orderId": order(number), "fulfillmentId": "collected"})),

@@ -7,9 +7,6 @@ use serde_json::{Value, json};
 use super::callers::{Callers, apply, send};
 use super::chain::{Item, Store};
 
-/// The time that a buyer has to pay.
-const PAYMENT_SECONDS: u64 = 900;
-
 pub struct WebShop {
     pub client: Client,
 }
@@ -25,15 +22,10 @@ impl WebShop {
             items.iter().map(|item| json!({"storeId": store.id, "itemId": item.id(), "qty": 1})),
         );
         let total: u64 = items.iter().map(|item| item.price_minor).sum();
-        let basket = Value::from_iter(items.iter().map(|item| json!({"itemId": item.id(), "qty": 1})));
-        let place = json!({
-            "op": "placeOrder", "orderId": order, "reference": reference, "fulfillment": "DEFERRED", "lines": lines,
-            "ttlSeconds": PAYMENT_SECONDS, "expectedLines": basket,
-        });
+        let place = json!({"op": "placeOrder", "orderId": order, "reference": reference, "lines": lines});
         let pay = json!({
             "op": "payOrder", "orderId": order, "paymentId": format!("pay-{reference}"), "outcome": "SUCCEEDED",
-            "amountMinor": total, "currency": if store.group == "England" { "GBP" } else { "EUR" }, "reacquire": true,
-            "expectedLines": basket, "merge": true,
+            "amountMinor": total, "currency": if store.group == "England" { "GBP" } else { "EUR" },
         });
         [place, pay]
     }

@@ -22,6 +22,12 @@ export const text = messages({
     es: "Después, el pedido sin pagar vence y sus unidades vuelven a la venta. Se aplica a los pedidos nuevos sin plazo propio.",
     pt: "Depois, o pedido não pago expira e suas unidades voltam à venda. Vale para novos pedidos sem prazo próprio.",
   },
+  timeToCheckOut: { en: "Time to check out a basket", es: "Plazo para confirmar un carrito", pt: "Prazo para finalizar um carrinho" },
+  timeToCheckOutHint: {
+    en: "The basket then expires, and its units go on sale again. It applies to new baskets that have no time of their own.",
+    es: "Después, el carrito vence y sus unidades vuelven a la venta. Se aplica a los carritos nuevos sin plazo propio.",
+    pt: "Depois, o carrinho expira e suas unidades voltam à venda. Vale para novos carrinhos sem prazo próprio.",
+  },
   minutes: { en: "{minutes} min", es: "{minutes} min", pt: "{minutes} min" },
   noLimit: { en: "No limit", es: "Sin límite", pt: "Sem limite" },
   minutesHint: {

@@ -56,7 +56,8 @@ function outcomeText(before, after) {
   const deposits = after.payments.filter(({ status }, position) => status === "REFUND_DUE" && before.payments[position]?.status !== status);
   const amounts = [...newRefunds, ...deposits].map(money);
   const sentences = [after.status === "CANCELLED" ? text.orderCancelled() : text.unitsCancelled()];
-  if (amounts.includes(null)) sentences.push(text.unpricedRefundDue());
+  if ([...newRefunds, ...deposits].some(({ captured }) => captured === false)) sentences.push(text.notCapturedYet());
+  else if (amounts.includes(null)) sentences.push(text.unpricedRefundDue());
   else if (amounts.length > 0) sentences.push(text.refundRequested({ amount: amounts.join(" + ") }));
   if (after.heldRefunds?.length) sentences.push(text.refundIsHeld());
   return sentences.join(" ");

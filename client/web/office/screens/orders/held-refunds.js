@@ -12,7 +12,7 @@ import { unpricedRefunds } from "./order-accounts.js";
 import { currencyInput, leftToRefund } from "./order-fields.js";
 import { mayChangeWhole } from "./order-status.js";
 import { changeOrder } from "./order-writes.js";
-import { subjectText } from "./refund-forms.js";
+import { openDecision, subjectOf, subjectText } from "./refund-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../parts/forms.js").Attempt} Attempt */
@@ -20,11 +20,6 @@ import { subjectText } from "./refund-forms.js";
 
 /** @param {HeldRefund} held */
 const causeText = ({ cause }) => holdCauses[/** @type {keyof typeof holdCauses} */ (cause)]?.() ?? cause;
-
-/** @type {(order: Order, held: HeldRefund, decision: "release" | "dismiss", attempt: Attempt, priced?: object) => Promise<void>} */
-async function decide(order, { refundId, paymentId }, decision, attempt, priced = {}) {
-  await changeOrder(order, attempt, `held-refunds/${decision}`, { ...(refundId ? { refundId } : { paymentId }), ...priced });
-}
 
 /** @type {(order: Order, held: HeldRefund) => void} */
 function openRelease(order, held) {
@@ -40,7 +35,8 @@ function openRelease(order, held) {
   async function act(attempt) {
     const amountMinor = refund.read(currency.read());
     if (needsAmount && !amountMinor) throw new InputError(text.amountNeeded(), refund.control);
-    await decide(order, held, "release", attempt, amountMinor ? { amountMinor, currency: currency.read() } : {});
+    const priced = amountMinor ? { amountMinor, currency: currency.read() } : {};
+    await changeOrder(order, attempt, "held-refunds/release", { ...subjectOf(held), ...priced });
     return { message: text.refundReleased() };
   }
   const whole = money(held);
@@ -59,17 +55,8 @@ function openRelease(order, held) {
 
 /** @type {(order: Order, held: HeldRefund) => void} */
 function openDismissal(order, held) {
-  /** @param {Attempt} attempt */
-  async function act(attempt) {
-    await decide(order, held, "dismiss", attempt);
-    return { message: text.refundDismissed() };
-  }
-  const content = [
-    hint(text.dismissRefundExplained()),
-    h("p", {}, userText(subjectText(held))),
-    h("b", {}, money(held) ?? text.noAmount()),
-  ];
-  openDialog(text.dismissRefund(), { content, submit: text.dismissRefund(), isDangerous: true, act });
+  const wording = { title: text.dismissRefund(), about: text.dismissRefundExplained(), done: text.refundDismissed() };
+  openDecision(order, held, { ...wording, route: "held-refunds/dismiss" });
 }
 
 /** @type {(order: Order) => HTMLElement | null} */

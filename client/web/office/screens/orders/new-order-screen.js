@@ -93,7 +93,6 @@ export async function newOrderScreen({ query }) {
     const basket = lines.read();
     const place = {
       op: "placeOrder",
-      fulfillment: "DEFERRED",
       lines: basket.map((line) => ({ ...source, ...line })),
       ...("groupId" in source && { allowSplit: true, rerouteGroupId: source.groupId }),
       owner: owner.read(),

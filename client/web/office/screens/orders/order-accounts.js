@@ -1,18 +1,43 @@
 // @ts-check
 // What an order's payments can buy and still give back, as the cluster works it out.
 
+import { isAuthorized } from "../../../shared/payments.js";
+
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {import("../../../shared/api-types.d.ts").Refund} Refund */
 
+/** @param {Order} order The refunds of an authorization wait for its capture. An immediate order only records one. */
+export const refundablePayments = ({ payments, fulfillment }) =>
+  payments.filter(
+    ({ status, chargedBack }) => (status === "ACCEPTED" || (status === "AUTHORIZED" && fulfillment !== "IMMEDIATE")) && !chargedBack,
+  );
+
+/** @param {Order} order The payments whose money has arrived, even if it has gone back since. */
+export const receivedPayments = ({ payments }) =>
+  payments.filter(({ status, captured }) => !["FAILED", "REVOKED"].includes(status) && captured !== false);
+
 /** @param {Order} order */
-export const refundablePayments = ({ payments }) => payments.filter(({ status, chargedBack }) => status === "ACCEPTED" && !chargedBack);
+export const dueEntries = ({ payments, refunds = [] }) => [...payments, ...refunds].filter(({ status }) => status === "REFUND_DUE");
+
+/**
+ * The status that is shown for a payment or a refund. Money that was never captured is not paid back.
+ * @type {(entry: { status: string, refundId?: string | null, captured?: boolean | null, chargedBack?: boolean }) => string}
+ */
+export function shownStatus({ status, refundId, captured, chargedBack }) {
+  if (chargedBack) return "CHARGED_BACK";
+  if (captured !== false) return status;
+  if (status === "REFUND_DUE") return refundId ? "AWAITS_CAPTURE" : "VOID_DUE";
+  return status === "REFUNDED" ? "VOIDED" : status;
+}
 
 /** @param {Order} order */
 export const currenciesOf = (order) => [...new Set(refundablePayments(order).flatMap((payment) => payment.currency ?? []))];
 
 /** @param {Order} order Part payments do not complete the price. */
-export const awaitsPayment = ({ status, payments }) =>
-  ["PLACED", "COMMITTED", "FULFILLED"].includes(status) && !payments.some((payment) => payment.status === "ACCEPTED" && !payment.partial);
+export const awaitsPayment = (order) =>
+  (["PLACED", "COMMITTED", "FULFILLED"].includes(order.status) || Boolean(order.paymentDue)) &&
+  !isAuthorized(order) &&
+  !order.payments.some((payment) => payment.status === "ACCEPTED" && !payment.partial);
 
 /** @param {{ paymentId: string, cause?: string | null }} payment Why it became due for a refund as a whole. */
 export const refundCauseOf = ({ cause }) => cause;

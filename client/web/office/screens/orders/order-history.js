@@ -27,16 +27,20 @@ const MOST_EVENTS = 20;
 const SEARCHED_PAGES = 5;
 const PAGE_RECORDS = 1000;
 
+/** @param {OrderEvent} event */
+const isWithdrawal = ({ kind, reason }) => kind === "ORDER_PAYMENT_REVOKED" || (kind === "ORDER_REFUND_WITHDRAWN" && reason === DISMISSED);
+
 /**
- * The events that dismissed held refunds. The order does not have their sequence numbers, so they are searched for.
+ * The events that dismissed refunds or revoked payments. The order does not have their sequence numbers, so they are searched for.
  * @type {(order: Order) => Promise<OrderEvent[]>}
  */
-async function dismissals(order) {
-  const standing = order.payments.filter(({ chargedBack }) => !chargedBack);
+async function withdrawals(order) {
+  const revoked = order.payments.filter(({ status }) => status === "REVOKED");
+  const standing = order.payments.filter((payment) => !payment.chargedBack && !revoked.includes(payment));
   const refunds = (order.withdrawnRefunds ?? []).filter((refund) => standing.some(({ paymentId }) => paymentId === refund.paymentId));
   // A payment whose refund is held or dismissed is listed as accepted.
   const payments = standing.filter((payment) => payment.status === "ACCEPTED" && refundCauseOf(payment));
-  const expected = refunds.length + payments.length;
+  const expected = refunds.length + payments.length + revoked.length;
   if (!seesChain() || expected === 0) return [];
   /** @type {Map<number, OrderEvent>} */
   const found = new Map();
@@ -44,9 +48,7 @@ async function dismissals(order) {
   async function search(range) {
     const parameters = { ...range, storeId: storesOf(order)[0], orderEvents: "true", limit: PAGE_RECORDS };
     const page = await find("/movements", parameters).catch(() => null);
-    for (const record of page?.movements ?? [])
-      if (record.orderId === order.orderId && record.kind === "ORDER_REFUND_WITHDRAWN" && record.reason === DISMISSED)
-        found.set(record.seq, record);
+    for (const record of page?.movements ?? []) if (record.orderId === order.orderId && isWithdrawal(record)) found.set(record.seq, record);
     return page?.next;
   }
   /** @type {number | undefined} */
@@ -61,14 +63,14 @@ export async function historyCard(order) {
   const parts = [order.fulfillments, order.refunds, order.withdrawnRefunds, order.returns, order.edits, order.cancellations].flatMap(
     (entries) => entries?.map(({ seq }) => seq) ?? [],
   );
-  const [changes, dismissed] = await Promise.all([changesOf(order), dismissals(order)]);
+  const [changes, withdrawn] = await Promise.all([changesOf(order), withdrawals(order)]);
   const others = parts.filter((seq) => !changes.some((change) => change.seq === seq));
   const seqs = seesChain() ? [...new Set(others)].sort((one, other) => one - other).slice(-MOST_EVENTS) : [];
   /** @type {OrderEvent[]} */
   const records = (await Promise.all(seqs.map((seq) => find("/movements", { before: seq + 1, limit: 1 }).catch(() => null)))).flatMap(
     (found) => found?.movements ?? [],
   );
-  records.push(...dismissed);
+  records.push(...withdrawn);
   await loadAuthors([...records, ...changes.map(({ movement }) => movement)]);
   const entries = [
     { at: order.createdAt, label: orderEvents.ORDER_PLACED() },

@@ -16,6 +16,7 @@ import { actionLink, page, tabs } from "../../parts/layout.js";
 import { link, orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
 import { timeColumn } from "../../parts/table.js";
+import { dueEntries, receivedPayments } from "./order-accounts.js";
 import { badgesOf, linesOf, statusLabel, storeLinks, storesOf } from "./order-status.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
@@ -24,21 +25,18 @@ import { badgesOf, linesOf, statusLabel, storeLinks, storesOf } from "./order-st
 const sumOf = (entries) => entries.reduce((sum, { amountMinor }) => sum + (amountMinor ?? 0), 0);
 
 /** @param {Order} order */
-const paidEntries = ({ payments }) => payments.filter(({ status }) => status !== "FAILED");
-
-/** @param {Order} order */
-const dueEntries = ({ payments, refunds }) => [...payments, ...(refunds ?? [])].filter(({ status }) => status === "REFUND_DUE");
-
-/** @param {Order} order */
 const paid = (order) =>
-  paidEntries(order)
+  receivedPayments(order)
     .flatMap((payment) => money(payment) ?? [])
     .join(" + ");
 
 /** @param {Order} order */
 const due = (order) =>
   dueEntries(order)
-    .map((entry) => money(entry) ?? text.noAmount())
+    .map((entry) => {
+      const amount = money(entry) ?? text.noAmount();
+      return entry.captured === false ? text.notCaptured({ amount }) : amount;
+    })
     .join(" + ");
 
 /** @param {Order} order */
@@ -68,7 +66,7 @@ export const orderList = ({ showsDue = false, showsHeld = false } = {}) => ({
             ({ itemId }) => nameOf(itemId) + (linesOf(order).length > 1 ? ` ${text.andMore({ count: linesOf(order).length - 1 })}` : ""),
           )[0],
     },
-    { title: text.paid(), value: paid, sortBy: (order) => sumOf(paidEntries(order)), isNumber: true },
+    { title: text.paid(), value: paid, sortBy: (order) => sumOf(receivedPayments(order)), isNumber: true },
     showsDue && { title: orderStatuses.REFUND_DUE(), value: due, sortBy: (order) => sumOf(dueEntries(order)), isNumber: true },
     showsHeld && { title: orderStatuses.REFUND_HELD(), value: held, sortBy: (order) => sumOf(order.heldRefunds ?? []), isNumber: true },
     { title: text.customer(), value: ({ owner }) => owner, isHidden: true },

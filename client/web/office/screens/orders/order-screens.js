@@ -4,6 +4,8 @@
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
+import { text as errors } from "../../../shared/messages/messages-errors.js";
+import { isAuthorized, isRevoked } from "../../../shared/payments.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
@@ -21,33 +23,38 @@ import { causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { letterListUrl, link, orderName } from "../../parts/links.js";
 import { money } from "../../parts/money.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
+import { authorizationAction } from "./authorization-forms.js";
 import { openCancel } from "./cancel-form.js";
 import { heldRefundsCard } from "./held-refunds.js";
-import { awaitsPayment, isRefundable, refundedUnits } from "./order-accounts.js";
+import { awaitsPayment, isRefundable, refundedUnits, shownStatus } from "./order-accounts.js";
 import { handOverLabel, openHandOver, openMove, openReturn, returnableLines } from "./order-forms.js";
 import { historyCard } from "./order-history.js";
 import { repeatedReferenceBanner } from "./order-reference.js";
 import { badgesOf, isChangeable, linesOf, mayChangeWhole, storeLinks, storesOf } from "./order-status.js";
 import { openPayment, refundCauseText } from "./payment-form.js";
-import { openDisputeWon, openRefund, refundPaidAction, subjectText, unpricedBanner } from "./refund-forms.js";
+import { openDisputeWon, openRefund, refundActions, subjectText, unpricedBanner } from "./refund-forms.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 /** @typedef {Order["lines"][number]} HoldLine */
 
 /** @param {Order} order */
 function moneyCard(order) {
-  /** @type {(label: string, entry: import("./refund-forms.js").Owed, status: string, cause?: string | null) => HTMLElement} */
-  const row = (label, entry, status, cause) =>
+  /**
+   * @type {(label: string, entry: import("./refund-forms.js").Owed, status: string, cause?: string | false | null,
+   *   action?: HTMLElement | null) => HTMLElement}
+   */
+  const row = (label, entry, status, cause, action) =>
     h(
       "li",
       {},
       h("span", { class: "o-item" }, label, h("small", {}, userText(subjectText(entry))), cause && h("small", {}, cause)),
       badge(
         paymentStatuses[/** @type {keyof typeof paymentStatuses} */ (status)]?.() ?? status,
-        status === "REFUND_DUE" ? "warn" : undefined,
+        entry.status === "REFUND_DUE" ? "warn" : undefined,
       ),
       h("b", {}, money(entry) ?? text.noAmount()),
-      refundPaidAction(order, entry),
+      action,
+      refundActions(order, entry),
       status === "CHARGED_BACK" &&
         mayChangeWhole(order) &&
         dialogAction("dispute-won", text.disputeWon(), () => openDisputeWon(order, entry.paymentId)),
@@ -57,12 +64,18 @@ function moneyCard(order) {
       row(
         payment.partial ? text.deposit() : text.payment(),
         payment,
-        payment.chargedBack ? "CHARGED_BACK" : payment.status,
+        shownStatus(payment),
         refundCauseText(payment),
+        authorizationAction(order, payment),
       ),
     ),
     ...[...(order.refunds ?? []), ...(order.withdrawnRefunds ?? [])].map((refund) =>
-      row(text.refund(), { ...refund, lines: refundedUnits(order, refund) }, refund.status),
+      row(
+        text.refund(),
+        { ...refund, lines: refundedUnits(order, refund) },
+        shownStatus(refund),
+        shownStatus(refund) === "AWAITS_CAPTURE" && text.notCapturedYet(),
+      ),
     ),
   ];
   return card(text.money(), rows.length > 0 ? h("ul", { class: "o-entries", "data-list": "money" }, rows) : hint(text.noPayments()));
@@ -76,7 +89,7 @@ function actionsOf(order) {
   const isCancellable = isWhole ? isChangeable(order) : may.sell() && awaitsHandOver;
   return [
     isWhole && awaitsPayment(order) && dialogAction("record-payment", entryText.recordPayment(), () => openPayment(order)),
-    movesGoods && awaitsHandOver && dialogAction("hand-over", handOverLabel(order), () => openHandOver(order)),
+    movesGoods && awaitsHandOver && !order.withheld && dialogAction("hand-over", handOverLabel(order), () => openHandOver(order)),
     movesGoods && returnableLines(order).length > 0 && dialogAction("take-return", entryText.takeReturn(), () => openReturn(order)),
     isWhole && isRefundable(order) && dialogAction("refund", text.refundAction(), () => openRefund(order)),
     isWhole && isChangeable(order) && dialogAction("move", text.move(), () => openMove(order)),
@@ -155,7 +168,8 @@ export async function orderScreen({ ids: [orderId] }) {
     short.length > 0 && banner("bad", short),
     ...notices,
     repetition,
-    Boolean(order.paymentDue) && banner("warn", historyText.handedOverUnpaid()),
+    isRevoked(order) && banner("bad", errors.paymentRevoked()),
+    Boolean(order.paymentDue) && banner("warn", isAuthorized(order) ? historyText.handedOverUncaptured() : historyText.handedOverUnpaid()),
     unpricedBanner(order),
     Boolean(order.hasOtherStores) && banner("warn", text.sharedOrder()),
     heldRefundsCard(order),

@@ -2,12 +2,13 @@
 // The state of an order, as its lists, its page and its dialogs show it.
 
 import { badge } from "../../../shared/components.js";
+import { isAuthorized, isRevoked } from "../../../shared/payments.js";
 import { may } from "../../data/viewer.js";
 import { text as entryText } from "../../messages/messages-office-order-entry.js";
-import { orderStatuses, text } from "../../messages/messages-office-orders.js";
+import { orderEvents, orderStatuses, paymentStatuses, text } from "../../messages/messages-office-orders.js";
 import { storeLink } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
-import { awaitsPayment } from "./order-accounts.js";
+import { awaitsPayment, dueEntries, shownStatus } from "./order-accounts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Order} Order */
 
@@ -27,7 +28,8 @@ export const isPhoneOrder = ({ metadata }) => metadata?.channel === "phone";
 export const isShipped = ({ metadata }) => metadata?.delivery === "shipping";
 
 /** @param {Order} order */
-function statusOf({ status, fulfillment, lines, ready }) {
+function statusOf({ status, fulfillment, lines, ready, withheld }) {
+  if (withheld) return "PLACED";
   const isOpen = lines.some(({ reserved }) => reserved > 0);
   if (!["PAID", "COMMITTED"].includes(status)) return /** @type {keyof typeof orderStatuses} */ (status);
   if (status === "COMMITTED" && !isOpen) return "COMMITTED";
@@ -47,13 +49,22 @@ export function statusLabel(order) {
 /** @param {Order} order Nothing is owed for goods that have all come back. */
 const keepsGoods = ({ paymentDue, lines }) => paymentDue || lines.some(({ confirmed, returned }) => confirmed > (returned ?? 0));
 
+/** @param {Order} order A store sees only its own refunds, so it may see none of those that are due. */
+function refundBadges(order) {
+  const due = dueEntries(order).map(shownStatus);
+  const statuses = /** @type {(keyof typeof paymentStatuses)[]} */ (due.length > 0 ? [...new Set(due)] : ["REFUND_DUE"]);
+  return statuses.map((status) => badge(paymentStatuses[status](), "warn"));
+}
+
 /** @param {Order} order */
 export const badgesOf = (order) => [
   badge(statusLabel(order), ["FULFILLED", "PAID", "READY"].includes(statusOf(order)) ? "good" : undefined),
   (order.status === "COMMITTED" || keepsGoods(order)) && awaitsPayment(order) && badge(text.paymentDue(), "warn"),
+  isAuthorized(order) && badge(orderEvents.ORDER_PAYMENT_AUTHORIZED(), order.paymentDue ? "warn" : undefined),
+  isRevoked(order) && badge(orderEvents.ORDER_PAYMENT_REVOKED(), "bad"),
   order.lines.some(({ backordered }) => backordered) && badge(text.short(), "bad"),
   order.lines.map(({ itemId, reserved }) => reserved > 0 && stopBadge(itemId)).find(Boolean),
-  order.refundDue && badge(orderStatuses.REFUND_DUE(), "warn"),
+  ...(order.refundDue ? refundBadges(order) : []),
   Boolean(order.heldRefunds?.length) && badge(orderStatuses.REFUND_HELD(), "warn"),
 ];
 

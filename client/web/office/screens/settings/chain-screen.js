@@ -13,7 +13,7 @@ import { dialogAction, openDialog } from "../../parts/forms.js";
 import { card, hint, sideBySide } from "../../parts/layout.js";
 import { settingsPage } from "./settings-page.js";
 
-/** @typedef {{ requireKnownStores?: number, defaultOrderTtlMs?: number, maxTtlMs: number }} ChainSettings */
+/** @typedef {{ requireKnownStores?: number, defaultOrderTtlMs?: number, defaultHoldTtlMs?: number, maxTtlMs: number }} ChainSettings */
 
 const MINUTE_MS = 60_000;
 /** An operator can set a time that is not a whole number of minutes. */
@@ -23,38 +23,53 @@ const MINUTE_DECIMALS = 2;
 const inMinutes = (ms) =>
   ms % MINUTE_MS === 0 ? number(ms / MINUTE_MS) : number(Math.ceil((ms * 10 ** MINUTE_DECIMALS) / MINUTE_MS), MINUTE_DECIMALS);
 
+/** @type {{ name: "defaultHoldTtlMs" | "defaultOrderTtlMs", label: () => string, about: () => string }[]} */
+const DEADLINES = [
+  { name: "defaultHoldTtlMs", label: text.timeToCheckOut, about: text.timeToCheckOutHint },
+  { name: "defaultOrderTtlMs", label: text.timeToPay, about: text.timeToPayHint },
+];
+
 /** @type {import("../../app/router.js").Screen} */
 export async function chainScreen() {
   /** @type {ChainSettings} */
   const config = await request("/config");
-  const ttl = config.defaultOrderTtlMs ? text.minutes({ minutes: inMinutes(config.defaultOrderTtlMs) }) : text.noLimit();
+  const deadlines = DEADLINES.map(({ name, label, about }) => {
+    const ms = config[name];
+    return card(label(), h("p", {}, ms ? text.minutes({ minutes: inMinutes(ms) }) : text.noLimit()), hint(about()));
+  });
   return settingsPage(
     [may.administer() && dialogAction("edit-chain", catalog.edit(), () => openChainSettings(config), "primary")],
-    sideBySide(
-      card(text.knownStores(), h("p", {}, config.requireKnownStores ? text.on() : text.off()), hint(text.knownStoresHint())),
-      card(text.timeToPay(), h("p", {}, ttl), hint(text.timeToPayHint())),
-    ),
+    card(text.knownStores(), h("p", {}, config.requireKnownStores ? text.on() : text.off()), hint(text.knownStoresHint())),
+    sideBySide(...deadlines),
   );
 }
 
 /** @param {ChainSettings} config */
-function openChainSettings({ requireKnownStores, defaultOrderTtlMs, maxTtlMs }) {
-  const known = checkbox("known-stores", Boolean(requireKnownStores));
-  const ttl = input("minutes", { inputmode: "numeric", value: defaultOrderTtlMs ? inMinutes(defaultOrderTtlMs) : "" });
-  function readTtlMs() {
+function openChainSettings(config) {
+  const known = checkbox("known-stores", Boolean(config.requireKnownStores));
+  const deadlines = DEADLINES.map(({ name, label }) => {
+    const ms = config[name];
+    return { name, label, ttl: input(name, { inputmode: "numeric", value: ms ? inMinutes(ms) : "" }) };
+  });
+  /** @param {HTMLInputElement} ttl */
+  function readTtlMs(ttl) {
     const minutes = optional(ttl) ? parseNumber(ttl.value) : 0;
-    const most = Math.floor(maxTtlMs / MINUTE_MS);
+    const most = Math.floor(config.maxTtlMs / MINUTE_MS);
     if (minutes === null || minutes > most) throw new InputError(text.badMinutes({ most }), ttl);
     return minutes * MINUTE_MS;
   }
   openDialog(text.chainSettings(), {
-    content: [choice(known, text.knownStores(), text.knownStoresHint()), field(text.timeToPay(), ttl, text.minutesHint())],
+    content: [
+      choice(known, text.knownStores(), text.knownStoresHint()),
+      deadlines.map(({ label, ttl }) => field(label(), ttl, text.minutesHint())),
+    ],
     submit: common.save(),
     async act({ key }) {
       // Only edited fields are sent, so that a colleague's change of another stays.
+      const edited = deadlines.filter(({ ttl }) => ttl.value !== ttl.defaultValue);
       const changes = {
         ...(known.checked !== known.defaultChecked && { requireKnownStores: Number(known.checked) }),
-        ...(ttl.value !== ttl.defaultValue && { defaultOrderTtlMs: readTtlMs() }),
+        ...Object.fromEntries(edited.map(({ name, ttl }) => [name, readTtlMs(ttl)])),
       };
       if (Object.keys(changes).length > 0) await write(key, "PUT", "/config", changes);
       return { message: text.settingsSaved() };

@@ -57,7 +57,7 @@ impl StorePage {
 
     /// Places and pays an order that is to be fulfilled later, and returns its API path.
     pub async fn paid_order(&self, reference: &str, lines: &[Value]) -> String {
-        let order = json!({"fulfillment": "DEFERRED", "reference": reference, "lines": lines});
+        let order = json!({"reference": reference, "lines": lines});
         let placed = self.admin.post("/orders", order).await.expect(201);
         let path = format!("/orders/{}", placed.body["orderId"].as_str().expect("an id"));
         let payment = json!({"paymentId": "p", "outcome": "SUCCEEDED"});

@@ -97,7 +97,7 @@ pub async fn announce(admin: &Http, reference: &str, lines: &[(Item, i64)]) {
 pub async fn order(admin: &Http, reference: &str, lines: &[(Item, i64)]) -> String {
     let line = |(item, qty): &(Item, i64)| json!({"storeId": STORE, "itemId": item.id(), "qty": qty});
     let lines: Vec<Value> = lines.iter().map(line).collect();
-    let order = json!({"fulfillment": "DEFERRED", "reference": reference, "lines": lines});
+    let order = json!({"reference": reference, "lines": lines});
     let placed = admin.post("/orders", order).await.expect(201);
     let path = format!("/orders/{}", placed.body["orderId"].as_str().expect("an id"));
     let payment = json!({"paymentId": "p", "outcome": "SUCCEEDED"});

@@ -248,7 +248,7 @@ async fn pay_an_order_that_moves(desk: &Desk, admin: &Http) {
     create(admin, "S1", "RUG", 1).await;
     put(admin, "/groups/north", json!({"storeIds": ["S1", "S2"]})).await.expect(200);
     let lines = [json!({"groupId": "north", "itemId": "RUG", "qty": 1})];
-    let body = json!({"fulfillment": "DEFERRED", "rerouteGroupId": "north", "lines": lines});
+    let body = json!({"rerouteGroupId": "north", "lines": lines});
     begin_a_payment(desk, admin, body).await;
     create(admin, "S2", "RUG", 1).await;
     admin.post("/inventory/S1/items/RUG/sale", json!({"qty": 1})).await.expect(200);
@@ -264,7 +264,7 @@ async fn collect_for_a_weighed_order(desk: &Desk, admin: &Http) {
     create(admin, "S4", "BRIE", 5000).await;
     create(admin, "S4", "JAM", 9).await;
     let lines = [line("S4", "JAM", 2), line("S4", "BRIE", 750)];
-    let body = json!({"fulfillment": "DEFERRED", "reference": "LATER-1", "lines": lines});
+    let body = json!({"reference": "LATER-1", "lines": lines});
     let id = admin.post("/orders", body).await.expect(201).body["orderId"].take();
     let order = format!("/orders/{}", id.as_str().unwrap());
     admin.post(&format!("{order}/commit"), json!({})).await.expect(200);

@@ -251,8 +251,8 @@ async fn launch_an_item(desk: &Desk, admin: &Http) {
 
 async fn recall_an_item(desk: &Desk, admin: &Http) {
     let mugs = [line("S1", "MUG", 2)];
-    paid_order(admin, json!({"reference": "WEB-1", "lines": mugs})).await;
-    paid_order(admin, json!({"reference": "WEB-2", "fulfillment": "DEFERRED", "lines": mugs})).await;
+    paid_order(admin, json!({"reference": "WEB-1", "fulfillment": "IMMEDIATE", "lines": mugs})).await;
+    paid_order(admin, json!({"reference": "WEB-2", "lines": mugs})).await;
     desk.open("/items/MUG").await;
     desk.act("stop-sale").await;
     desk.fill("[name=reason]", "<b>Recall</b> 17").await;

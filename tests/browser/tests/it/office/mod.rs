@@ -10,6 +10,7 @@ mod mistakes;
 mod month_end;
 mod new_chain;
 mod nginx;
+mod payments;
 mod repeats;
 mod sample;
 mod sign_in;

@@ -40,7 +40,7 @@ async fn send_back_what_the_store_has_sent_back(desk: &Desk, admin: &Http) {
 /// A customer brings back two of three pans, and the store books them without the order's number.
 async fn record_a_return_that_the_store_took_back(desk: &Desk, admin: &Http) {
     create(admin, "S1", "PAN", 5).await;
-    let order = paid_order(admin, json!({"lines": [line("S1", "PAN", 3)]})).await;
+    let order = paid_order(admin, json!({"fulfillment": "IMMEDIATE", "lines": [line("S1", "PAN", 3)]})).await;
     admin.post("/inventory/S1/items/PAN/receive", json!({"qty": 2, "kind": "RETURN"})).await.expect(200);
     desk.open(&order).await;
     desk.act("take-return").await;

@@ -47,15 +47,18 @@ fn summarise_order(order: &Value) -> Value {
     // A move leaves empty lines in the former store.
     let is_used = |line: &&Value| has_units(line, &["reserved", "confirmed", "released", "expired"]);
     let lines = elements(order, "lines").filter(is_used);
-    let paid = elements(order, "payments").filter(|payment| payment["status"] != "FAILED");
-    let entries = elements(order, "payments").chain(elements(order, "refunds"));
+    let payments =
+        elements(order, "payments").filter(|it| it["status"] != "FAILED" && it["status"] != "REVOKED");
+    // The money of an authorization has not arrived, and a void pays none back.
+    let is_captured = |entry: &&Value| entry["captured"] != false;
+    let entries = elements(order, "payments").chain(elements(order, "refunds")).filter(is_captured);
     json!({
         "isOpen": !open.is_empty() && order["fulfillment"] != "IMMEDIATE",
         "isReady": open.iter().all(is_ready),
         "stores": joined(lines.clone(), "storeId"),
         "items": joined(lines, "itemId"),
-        "currency": joined(paid.clone(), "currency"),
-        "paid": Vec::from_iter(paid),
+        "currency": joined(payments.clone(), "currency"),
+        "paid": Vec::from_iter(payments.filter(is_captured)),
         "refunded": Vec::from_iter(entries.clone().filter(|entry| entry["status"] == "REFUNDED")),
         "due": Vec::from_iter(entries.filter(|entry| entry["status"] == "REFUND_DUE")),
     })

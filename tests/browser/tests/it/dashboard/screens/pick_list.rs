@@ -13,9 +13,8 @@ fn card(order: &str) -> String {
     format!("[data-key='{}']", order.trim_start_matches("/orders/"))
 }
 
-/// Places a deferred order, commits it without a payment, and returns its API path.
-async fn committed_order(page: &StorePage, mut order: Value) -> String {
-    order["fulfillment"] = json!("DEFERRED");
+/// Places an order, commits it without a payment, and returns its API path.
+async fn committed_order(page: &StorePage, order: Value) -> String {
     let placed = page.admin.post("/orders", order).await.expect(201);
     let path = format!("/orders/{}", placed.body["orderId"].as_str().expect("an id"));
     page.admin.post(&format!("{path}/commit"), json!({})).await.expect(200);

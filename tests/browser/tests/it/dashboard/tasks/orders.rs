@@ -126,3 +126,47 @@ async fn a_return_that_the_shop_also_records_is_booked_once() {
     assert_eq!(notices(&admin).await, 0);
     cluster.audit().await;
 }
+
+#[tokio::test]
+async fn the_counter_is_told_that_a_payment_was_revoked() {
+    const TOLD: &str = "was revoked. Do not hand its goods over";
+    let Some((_cluster, admin, phone)) = start().await else { return };
+    let report = async |order: &str, outcome: &str| {
+        admin
+            .post(&format!("{order}/payment"), json!({"paymentId": "p", "outcome": outcome}))
+            .await
+            .expect(200);
+    };
+    let placed = admin.post("/orders", json!({"reference": "WEB-1", "lines": [line(STORE, COLA, 2)]})).await;
+    let authorized = format!("/orders/{}", placed.expect(201).body["orderId"].as_str().unwrap());
+    report(&authorized, "AUTHORIZED").await;
+    let begun = order(&admin, "WEB-2", &[(TEA, 3)]).await;
+    let first = json!({"fulfillmentId": "f", "lines": [line(STORE, TEA, 1)]});
+    admin.post(&format!("{begun}/fulfillments"), first).await.expect(200);
+    phone.has_stored("WEB-2").await;
+
+    phone.scan("WEB-1").await;
+    phone.shows(".s-heading", "WEB-1").await;
+    assert!(!phone.browser.text(".s-progress").await.contains("Unpaid"));
+    report(&authorized, "REVOKED").await;
+    phone.shows(".s-empty", TOLD).await;
+
+    // The second order keeps its status and its units, and its sheet is already open.
+    phone.scan("WEB-2").await;
+    phone.act("fulfil").await;
+    report(&begun, "REVOKED").await;
+    phone.submit().await;
+    phone.shows("dialog .said", TOLD).await;
+    assert_eq!(TEA.on_hand(&admin).await, 19);
+    phone.tap("dialog .s-secondary").await;
+    phone.shows(".s-empty", TOLD).await;
+
+    phone.tab("stock").await;
+    phone.scan("WEB-1").await;
+    phone.shows(".s-heading", "WEB-1").await;
+    phone.shows(".s-empty", TOLD).await;
+    phone.audit("revoked-order").await;
+    admin.post(&format!("{authorized}/commit"), json!({})).await.expect(200);
+    hand_over(&phone, "WEB-1").await;
+    assert_eq!(status(&admin, &authorized).await, "FULFILLED");
+}

@@ -186,8 +186,7 @@ async fn picks_stay_and_are_handed_over_while_a_short_line_is_rerouted() {
     let group = json!({"op": "setGroup", "groupId": "north", "storeIds": [STORE, "York"]});
     apply(&admin, [york(TEA), york(OATS), group]).await;
     let lines = [COLA, TEA, OATS].map(|item| json!({"groupId": "north", "itemId": item.id(), "qty": 1}));
-    let body =
-        json!({"fulfillment": "DEFERRED", "reference": "WEB-1", "rerouteGroupId": "north", "lines": lines});
+    let body = json!({"reference": "WEB-1", "rerouteGroupId": "north", "lines": lines});
     let placed = admin.post("/orders", body).await.expect(201).body;
     let path = format!("/orders/{}", placed["orderId"].as_str().expect("an id"));
     admin.post(&format!("{path}/commit"), json!({})).await.expect(200);

@@ -22,9 +22,13 @@ async fn refuse_unknown_stores(Chain { desk, cluster }: &Chain) {
     desk.section("Configuración").await;
     desk.act("edit-chain").await;
     desk.click("[name=known-stores]", "").await;
+    desk.fill("[name=defaultHoldTtlMs]", "40").await;
     desk.save("Se guardó la configuración").await;
+    desk.sees("main", "Plazo para confirmar un carrito40 min").await;
     desk.inspect("chain-settings").await;
-    assert_eq!(cluster.get("/config").await["requireKnownStores"], 1);
+    let config = cluster.get("/config").await;
+    let settings = ["requireKnownStores", "defaultHoldTtlMs", "defaultOrderTtlMs"].map(|name| &config[name]);
+    assert_eq!(settings, [1, 2_400_000, 900_000]);
 }
 
 async fn open_a_stall(Chain { desk, .. }: &Chain) {
