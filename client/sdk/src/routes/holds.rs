@@ -72,7 +72,7 @@ impl Client {
         self.execute(at(HoldRoute::ReplaceLines, &[&hold]), body, command).await
     }
 
-    /// Confirms a whole hold, or only the lines given in `body`. The confirmed units are sold.
+    /// Confirms a whole hold, or only the lines given in `body`. The confirmed units are sold. By default, it is refused if they are gone.
     pub async fn confirm_hold(&self, hold: HoldId, body: &HoldConfirmation) -> Result<Hold, Error> {
         let command = body.clone().into_command(hold);
         self.execute_on_hold(at(HoldRoute::Confirm, &[&hold]), body, command).await

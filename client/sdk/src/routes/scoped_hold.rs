@@ -2,6 +2,7 @@
 
 use holdfast_api::{ErrorCode, Hold, HoldConfirmation, NewSourcedHold, ReleaseHold};
 use holdfast_model::HoldId;
+use reqwest::StatusCode;
 use tokio::runtime::Handle;
 
 use crate::{Client, Error};
@@ -9,16 +10,18 @@ use crate::{Client, Error};
 /// The refusals of a confirmation which show that the units are sold, or belong to an order.
 const ENDED_BY_WORK: [ErrorCode; 2] = [ErrorCode::HoldConfirmed, ErrorCode::HoldOfOrder];
 
+/// The refusals of a confirmation which leave nothing to release.
+const ENDED_UNSOLD: [ErrorCode; 2] = [ErrorCode::HoldExpired, ErrorCode::HoldReleased];
+
 impl Client {
     /// Creates a hold, runs `work` with it and returns its result. If `work` succeeds, the hold is confirmed, unless `work` has
     /// confirmed it or handed it to an order. If `work` fails, the hold is released before this returns. If `work` panics or is
     /// cancelled, the hold is released in the background.
     ///
-    /// Set `ttl_seconds`: a hold that cannot be released, because the cluster is unreachable or this process ends, must expire.
-    ///
     /// # Errors
     /// Returns the error of [`Client::hold_sourced`], of `work` or of [`Client::confirm_hold`], whichever fails. The last is
-    /// `hold_expired` if `work` outlasted the hold, and `hold_released` if anyone released it, because nothing was then sold.
+    /// `insufficient_stock` if the goods are gone, `hold_expired` if `work` outlasted the hold, and `hold_released` if anyone released
+    /// it. Nothing is then sold or stays reserved.
     /// A failed release never replaces the error of `work`. Returns
     /// [`Error::Invalid`] without running `work` if the body names a hold that has already ended.
     pub async fn with_hold<T, E, F>(&self, body: NewSourcedHold, work: impl FnOnce(Hold) -> F) -> Result<T, E>
@@ -40,10 +43,15 @@ impl Client {
         guard.hold = None;
         let value = result?;
         match self.confirm_hold(id, &HoldConfirmation::new()).await {
-            Err(error) if !error.code().is_some_and(|code| ENDED_BY_WORK.contains(&code)) => {
-                Err(error.about(&format!("confirm the hold {id} again")).into())
+            Ok(_) => Ok(value),
+            Err(Error::Refused(problem)) if ENDED_BY_WORK.contains(&problem.code) => Ok(value),
+            Err(Error::Refused(problem))
+                if problem.status == StatusCode::CONFLICT && !ENDED_UNSOLD.contains(&problem.code) =>
+            {
+                release(self.clone(), id).await;
+                Err(Error::Refused(problem).into())
             }
-            _ => Ok(value),
+            Err(error) => Err(error.about(&format!("confirm the hold {id} again")).into()),
         }
     }
 }

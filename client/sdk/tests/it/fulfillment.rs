@@ -113,13 +113,13 @@ async fn a_partial_cancellation_has_one_refund_id_or_the_callers_key() {
 }
 
 #[tokio::test]
-async fn an_order_from_a_cart_gets_an_order_id_and_no_second_hold_id() {
+async fn an_order_from_a_cart_is_retried_without_generated_ids() {
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::UnknownHold)]).await;
     let cart: HoldId = format!("H-{UUID}").parse().unwrap();
     client(&[&node.address]).check_out(NewOrder::of_cart(cart)).await.unwrap_err();
     let seen = node.seen();
     assert_eq!(seen[0].body, seen[1].body);
-    assert!(seen[0].json()["orderId"].is_string() && seen[0].json().get("holdId").is_none());
+    assert_eq!(seen[0].json(), json!({"fromHoldId": cart}));
 }
 
 #[tokio::test]
