@@ -1815,6 +1815,8 @@ export interface components {
       withdrawnPayments?: string[];
       /** The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there are none. */
       withdrawnRefunds?: Refund[];
+      /** True if its remaining units must not leave until it is paid or committed, because a payment was revoked. Otherwise absent. */
+      withheld?: boolean;
     };
     /** Committed units that were cancelled without a refund. */
     OrderCancellation: {

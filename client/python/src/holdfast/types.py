@@ -5694,6 +5694,8 @@ class Order(TypedDict):
     The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there
     are none.
     """
+    withheld: NotRequired[bool]
+    """True if its remaining units must not leave until it is paid or committed, because a payment was revoked. Otherwise absent."""
 
 
 @final

@@ -103,4 +103,8 @@ public final class Order extends JsonModel {
   /** The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if
    * there are none. */
   public List<Refund> withdrawnRefunds() { return readList("withdrawnRefunds", Refund::new); }
+
+  /** True if its remaining units must not leave until it is paid or committed, because a payment was revoked. Otherwise
+   * absent. */
+  public boolean withheld() { return at("withheld").asBoolean(false); }
 }
