@@ -20,6 +20,7 @@ fn stock_documents_and_money_match_the_simulated_shop() {
     for day in [
         Day::TILLS,
         Day::ONLINE,
+        Day::CARDS,
         Day::STOREFRONT,
         Day::PREORDERS,
         Day::MISTAKES,
@@ -27,6 +28,7 @@ fn stock_documents_and_money_match_the_simulated_shop() {
         Day::ORDINARY,
         Day::HEAD_OFFICE,
         Day::MONEY,
+        Day::PROVIDER,
     ] {
         assert_eq!(run(day, 1..=SEEDS / 2, MODEL_VERSION).violations, [""; 0]);
     }

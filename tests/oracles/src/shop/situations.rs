@@ -81,8 +81,34 @@ pub const COMMON_PREORDERS: &[&str] = &[
 ];
 
 /// Both sides of the check of a payment's goods.
-const PAYMENTS: &[&str] =
-    &["payment for gone goods refunded", "first buyer gets oversold goods", "gone goods bought on request"];
+const PAYMENTS: &[&str] = &["payment for gone goods refunded", "first buyer gets oversold goods"];
+
+/// The turns that a payment and its refunds take at the provider, and the ways in which its webhooks arrive.
+const LIFE_CYCLE: &[&str] = &[
+    "authorization buys goods",
+    "immediate order authorized",
+    "authorization voided",
+    "authorization lapsed",
+    "capture",
+    "capture for less",
+    "smaller capture settles a refund",
+    "capture overtakes a void",
+    "capture failed",
+    "revocation arrives first",
+    "order unpaid again",
+    "remaining units withheld",
+    "handover after a revocation refused",
+    "payment after a revocation",
+    "expired order gets its goods again",
+    "refund by staff",
+    "refund refused by the provider",
+    "due refund paid beside one by staff",
+    "recorded refund failed",
+    "refund failed before its record",
+    "failed refund paid again",
+    "webhook twice",
+    "webhook overtakes another",
+];
 
 pub const TILLS: Required =
     &[(&["sale", "delivery", "walk-in return", "count"], &["twice", "after a later count"])];
@@ -92,6 +118,13 @@ pub const ONLINE: Required = &[
     (&[""], PAYMENTS),
     (&[""], &["short pick", "short checkout refused", "aborted batch", "retry"]),
 ];
+
+pub const CARDS: Required =
+    &[(&[""], PAYMENTS), (&[""], LIFE_CYCLE), (&[""], &["authorization for gone goods given back"])];
+
+pub const STOREFRONT: Required = &[(&[""], COMMON_ONLINE), (&[""], LIFE_CYCLE)];
+
+pub const PROVIDER: Required = &[(&[""], LIFE_CYCLE), (&[""], &["refunds exact", "refunds within bounds"])];
 
 pub const PREORDERS: Required = &[
     (&[""], COMMON_PREORDERS),
@@ -104,7 +137,7 @@ pub const PREORDERS: Required = &[
             "pre-order on a late delivery",
             "kit pre-ordered",
             "deposit refunded",
-            "deposit of an expired order",
+            "outdated edit refused",
             "payment after the last handover",
             "refund from several payments",
             "excessive refund refused",
@@ -198,6 +231,7 @@ pub const HEAD_OFFICE: Required = &[
             "stopped handover refused",
             "checkout off sale refused",
             "payment for stopped goods refunded",
+            "payment in a closed store refunded",
             "order leaves a closed store",
             "order stays in a closed store",
             "unknown store refused",
@@ -269,6 +303,7 @@ pub const MONEY: Required = &[
             "refunds within bounds",
             "refunds short with a notice",
             "refund held for its amount",
+            "deposit of an expired order",
         ],
     ),
 ];

@@ -62,7 +62,7 @@ fn a_refund_after_a_chargeback_is_caught() {
 #[test]
 fn refunds_that_a_payment_cannot_cover_are_caught() {
     assert_caught(Bug::RefundNotWithdrawn, Day::MONEY, &["after its chargeback"]);
-    assert_caught(Bug::UnpricedRefundIgnored, Day::MONEY, &["more than it brought"]);
+    assert_caught(Bug::UnpricedRefundIgnored, Day::MONEY, &["exceeds what is left"]);
 }
 
 #[test]
@@ -83,4 +83,27 @@ fn a_payment_that_is_accepted_for_goods_that_are_gone_is_caught() {
 #[test]
 fn a_payment_that_is_refunded_while_its_goods_are_there_is_caught() {
     assert_caught(Bug::RefundedForGoodsThatAreThere, Day::PREORDERS, &["refunded while its goods are there"]);
+}
+
+#[test]
+fn an_authorization_for_goods_that_are_gone_is_caught() {
+    assert_caught(Bug::AuthorizedForGoodsThatAreGone, Day::CARDS, &["knew to be gone", "status: Authorized"]);
+}
+
+#[test]
+fn goods_that_leave_after_a_revocation_are_caught() {
+    assert_caught(
+        Bug::RevokedOrderStaysPaid,
+        Day::PROVIDER,
+        &["goods left for money that is known to be revoked"],
+    );
+}
+
+#[test]
+fn refunds_that_exceed_a_smaller_capture_are_caught() {
+    assert_caught(
+        Bug::RefundsExceedCapture,
+        Day::PROVIDER,
+        &["exceeds what is left of the money that arrived"],
+    );
 }

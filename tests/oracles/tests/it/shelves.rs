@@ -56,6 +56,11 @@ fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
 }
 
 #[test]
+fn goods_and_money_match_whatever_the_order_of_the_webhooks() {
+    check(Day::CARDS, share(8));
+}
+
+#[test]
 fn concurrent_online_requests_match_the_goods() {
     check(Day::STOREFRONT, share(2));
 }
@@ -88,6 +93,11 @@ fn closed_stores_and_stopped_items_sell_nothing_and_requested_goods_leave_once()
 #[test]
 fn buyers_get_what_they_are_owed_after_any_operation_in_any_order_state() {
     check(Day::MONEY, share(20).max(LEAST_ORDERS));
+}
+
+#[test]
+fn refunds_fit_the_money_that_arrived_and_none_stays_stuck_at_the_provider() {
+    check(Day::PROVIDER, share(20).max(LEAST_ORDERS));
 }
 
 #[test]

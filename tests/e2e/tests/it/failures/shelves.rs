@@ -23,7 +23,7 @@ use uuid::Uuid;
 /// The parameters of one simulated day of store activity. The simulation runs in real time, because the cluster timestamps the head
 /// office's commands with its own clock when it commits them.
 const DAY: Day = Day { acts: 600, max_gap_ms: 3, has_undated_counts: false, ..Day::TILLS };
-const ONLINE: Day = Day { acts: 500, max_gap_ms: 3, has_undated_counts: false, ttl_ms: None, ..Day::ONLINE };
+const ONLINE: Day = Day { acts: 500, max_gap_ms: 3, has_undated_counts: false, ..Day::ONLINE };
 const STORE_IDS: [&str; STORES] = ["S0", "S1", "S2"];
 const ITEM_IDS: [&str; ITEMS] = ["I0", "I1"];
 
@@ -161,7 +161,7 @@ impl HeadOffice {
             }
             Act::Place(ref order) => json!({
                 "op": "placeOrder", "orderId": id("O", number), "holdId": id("H", number), "lines": sourced(&order.lines),
-                "fulfillment": if order.kind == PurchaseKind::Deferred { "DEFERRED" } else { "IMMEDIATE" },
+                "fulfillment": (order.kind == PurchaseKind::Immediate).then_some("IMMEDIATE"),
             }),
             Act::OnOrder(order, ref act) => order_command(number, order, act),
             Act::Block { shelf, qty } => json!({
@@ -202,15 +202,14 @@ fn order_command(number: u64, order: u64, act: &OrderAct) -> Value {
             return json!({"op": "replaceHoldLines", "holdId": cart, "lines": sourced(lines)});
         }
         OrderAct::DropCart => return json!({"op": "release", "holdId": cart}),
-        OrderAct::CheckOut => json!({"op": "placeOrder", "fromHoldId": cart, "fulfillment": "DEFERRED"}),
+        OrderAct::CheckOut => json!({"op": "placeOrder", "fromHoldId": cart}),
         OrderAct::Extend { ttl_ms } => json!({"op": "extendOrder", "ttlSeconds": ttl_ms / 1000}),
         OrderAct::ReplaceLines(ref lines) => {
             json!({"op": "replaceOrderLines", "holdId": id("H", number), "lines": sourced(lines)})
         }
-        OrderAct::Pay(tender) => json!({
-            "op": "payOrder", "holdId": tender.hold.map(|hold| id("H", hold)), "paymentId": tender.payment.to_string(),
-            "outcome": "SUCCEEDED", "ifShort": tender.accepts_short.then_some("ACCEPT"),
-        }),
+        OrderAct::Pay(tender) => {
+            json!({"op": "payOrder", "paymentId": tender.payment.to_string(), "outcome": "SUCCEEDED"})
+        }
         OrderAct::HandOver { units, .. } => {
             json!({"op": "fulfilOrder", "fulfillmentId": number.to_string(), "lines": units.map(fixed)})
         }
@@ -297,6 +296,7 @@ fn due_refund(order: u64, refund: &Value) -> Option<DueRefund> {
         amount: None,
         units: refund["lines"].as_array().unwrap().iter().map(|line| line["qty"].as_u64().unwrap()).sum(),
         cap: None,
+        is_void: false,
     })
 }
 

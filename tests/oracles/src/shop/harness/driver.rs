@@ -5,7 +5,9 @@ use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_model::{Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, UtcMillis};
+use holdfast_model::{
+    Command, MODEL_VERSION, Outcome, Record, Refusal, Reply, Request, UtcMillis, VERSION_10,
+};
 
 use super::events;
 use super::judge::Judge;
@@ -79,8 +81,10 @@ impl Driver {
         {
             day.max_gap_ms = day.max_gap_ms.min(1);
         }
+        let mut judge = Judge::new(seed, day);
+        judge.traffic.shop.is_at_version_10 = version == VERSION_10;
         Self {
-            judge: Judge::new(seed, day),
+            judge,
             leader: Leader::new(seed),
             version,
             now_ms: MIDNIGHT_MS,

@@ -122,8 +122,9 @@ impl Judge {
         if let (MovementKind::Expired, Cause::Hold { hold, order: None, .. }) =
             (movement.kind, &movement.cause)
         {
-            self.touched.insert(hold.uuid().as_u64_pair().1);
-            shop.expire(hold.uuid().as_u64_pair().1)?;
+            let id = names::number_of_hold(*hold);
+            self.touched.insert(id);
+            shop.expire(id)?;
         }
         for signal in movement.signals().iter() {
             let alert = match signal {
@@ -295,7 +296,8 @@ impl Judge {
         for id in orders {
             let has_notice =
                 |code: &str| state.dead_letter(notice_id(code, &names::order(id).to_string())).is_some();
-            shop.check_account(id, &has_notice)
+            shop.check_deadline(id)
+                .and_then(|()| shop.check_account(id, &has_notice))
                 .map_err(|why| format!("order {id}: {why}: {:?}", shop.orders[&id]))?;
         }
         ensure(

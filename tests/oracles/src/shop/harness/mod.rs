@@ -1,5 +1,6 @@
 //! Connects the shop to the state machine. [`Judge`] follows any committed log, and [`run`] plays whole days against the model.
 
+mod checkout;
 mod driver;
 mod events;
 mod judge;

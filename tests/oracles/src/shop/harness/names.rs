@@ -1,13 +1,12 @@
 //! Holdfast's ids for the shop's shelves and documents. The rows are those that the cluster simulation reads.
 
 use holdfast_model::{
-    Amount, GroupId, HoldId, ItemId, Line, OrderId, Owed, Quantity, Reference, RowKey, StoreId, TransferId,
+    GroupId, HoldId, ItemId, Line, OrderId, PaymentId, Quantity, Reference, RowKey, StoreId, TransferId,
 };
 
 use crate::commands::parsed;
 use crate::sequence;
-use crate::shop::world::act::Debt;
-use crate::shop::world::units::{ITEMS, Product, Units, shelf_of};
+use crate::shop::world::units::{ITEMS, Product, shelf_of};
 
 const NEW_ITEMS: [&str; ITEMS] = ["new A", "new B"];
 
@@ -50,12 +49,13 @@ pub fn line(shelf: usize, qty: u64) -> Line {
     Line { store, item, qty: quantity(qty) }
 }
 
-pub fn lines(units: Units) -> Vec<Line> {
-    units.lines().into_iter().map(|(shelf, qty)| line(shelf, qty)).collect()
+/// The checkout of this hold gives [`order`] of the same number, because deriving an id twice gives the first one back.
+pub fn hold(id: u64) -> HoldId {
+    HoldId::from_uuid(sequence::hold(id.into()).checkout_order().uuid())
 }
 
-pub fn hold(id: u64) -> HoldId {
-    sequence::hold(id.into())
+pub fn number_of_hold(hold: HoldId) -> u64 {
+    hold.checkout_order().uuid().as_u64_pair().1
 }
 
 pub fn order(id: u64) -> OrderId {
@@ -78,13 +78,8 @@ pub fn numbered<T: std::str::FromStr<Err: std::fmt::Debug>>(number: u64) -> T {
     parsed(&number.to_string())
 }
 
-pub fn euros(minor_units: u64) -> Amount {
-    Amount::new(minor_units, parsed("EUR")).expect("a small amount")
-}
-
-pub fn owed(debt: &Debt) -> Owed {
-    match debt {
-        Debt::Payment(payment) => Owed::Payment(numbered(*payment)),
-        Debt::Refund(refund) => Owed::Refund(parsed(refund)),
-    }
+/// Some of these are too long to serve as the key of a refund.
+pub fn payment(number: u64) -> PaymentId {
+    let width = if number % 4 == 3 { 70 } else { 1 };
+    parsed(&format!("{number:0width$}"))
 }

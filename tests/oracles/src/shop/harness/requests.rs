@@ -3,20 +3,17 @@
 use std::sync::Arc;
 
 use holdfast_model::{
-    Action, CatalogItem, Checkout, Command, CommandOptions, EditRequest, Event, Fact, FactKind,
-    FulfillmentMode, Goods, IfShort, Key, Line, Merge, MergeBalances, Occurred, OrderAction, Origin, Owed,
-    PaymentOutcome, ReceiptKind, Request, Rerouting, ReturnRequest, RowKey, SUPPLIER_RETURN, Source,
-    SourcedLine, StoreChange, StoreEvent, StoreEventKind, TradingState, UtcMillis, fingerprint,
+    Action, CatalogItem, Command, CommandOptions, ConfigChange, Event, Fact, FactKind, Key, Line, Merge,
+    MergeBalances, Occurred, Origin, ReceiptKind, Request, RowKey, SUPPLIER_RETURN, Setting, StoreChange,
+    StoreEvent, StoreEventKind, TradingState, USUAL_TTL_MS, UtcMillis, fingerprint,
 };
 
-use super::names::{self, euros, hold, line, lines, numbered, quantity, row};
+use super::checkout;
+use super::names::{self, hold, line, numbered, quantity, row};
 use crate::commands::{keyless, parsed};
 use crate::leader::start_at;
 use crate::shop::traffic::{StockTopic, Traffic};
-use crate::shop::world::act::{
-    Act, Cancellation, DeliveryAct, Flow, OrderAct, Purchase, PurchaseKind, RefundTerms, Shipment, Supply,
-    Tender, Trading, Wanted,
-};
+use crate::shop::world::act::{Act, Cancellation, DeliveryAct, Flow, OrderAct, Shipment, Trading};
 use crate::shop::world::units::{CASE, ITEMS, KIT, Product, STORES};
 use crate::shop::world::{ALL_STORES, Shop};
 
@@ -30,9 +27,16 @@ pub fn atomic(commands: usize) -> Command {
     Command::Atomic { commands: u32::try_from(commands).expect("a small batch") }
 }
 
-/// Sets up the catalog and the group of all stores, and then creates the rows in one atomic batch. Sending it again changes nothing.
+/// Sets up the default deadlines, the catalog and the group of all stores, and then creates the rows in one atomic batch. Sending it
+/// again changes nothing.
 pub fn opening(traffic: &Traffic, version: u32) -> Vec<Request> {
     let mut commands = start_at(version);
+    let value = traffic.day.ttl_ms.unwrap_or(USUAL_TTL_MS);
+    let mut changes = vec![ConfigChange { setting: Setting::DefaultOrderTtlMs, value }];
+    if !traffic.shop.is_at_version_10 {
+        changes.push(ConfigChange { setting: Setting::DefaultHoldTtlMs, value });
+    }
+    commands.push(Command::Configure { changes });
     for product in (0..ITEMS).map(Product::Item).chain([Product::Kit]) {
         let mut entry = CatalogItem::new(names::product(product));
         entry.codes.push((parsed(&names::gtin(product, false)), quantity(1)));
@@ -62,7 +66,7 @@ pub fn opening(traffic: &Traffic, version: u32) -> Vec<Request> {
     commands.into_iter().map(keyless).collect()
 }
 
-/// Whether a retry is recognised without an idempotency key.
+/// Whether a retry is recognised without an idempotency key, if it has the same ids.
 pub const fn has_own_id(act: &Act) -> bool {
     match act {
         Act::OnOrder(_, act) => matches!(
@@ -78,6 +82,7 @@ pub const fn has_own_id(act: &Act) -> bool {
                 | OrderAct::Refund { .. }
                 | OrderAct::Chargeback { .. }
                 | OrderAct::RecordRefund { .. }
+                | OrderAct::FailRefund { .. }
         ),
         _ => matches!(
             act,
@@ -181,15 +186,17 @@ pub fn command(shop: &Shop, id: u64, act: &Act, occurred_at: Option<UtcMillis>) 
             Action::ShipRequest { transfer: names::transfer(request), qty: Some(qty) }.into()
         }
         Act::OnDelivery(delivery, act) => on_delivery(delivery, act, &mut options),
-        Act::Place(ref purchase) => place(id, purchase, &mut options),
-        Act::OnOrder(order, ref act) => on_order(id, order, act, &mut options),
+        Act::Place(ref purchase) => return checkout::place(id, purchase),
+        Act::OnOrder(order, ref act) => {
+            let mut command = checkout::on_order(id, order, act, occurred_at);
+            if let OrderAct::HandOver { scope: Some(store), .. } = *act {
+                command.restrict_to_stores(&Arc::from([names::store(store)]));
+            }
+            return command;
+        }
         Act::Count { .. } | Act::Undo { .. } => unreachable!("{act:?} is only reported"),
     };
-    let mut command = command.with_options(options);
-    if let Act::OnOrder(_, OrderAct::HandOver { scope: Some(store), .. }) = *act {
-        command.restrict_to_stores(&Arc::from([names::store(store)]));
-    }
-    command
+    command.with_options(options)
 }
 
 fn movement(id: u64, flow: Flow, shelf: usize, qty: u64, now_ms: i64) -> Command {
@@ -249,172 +256,5 @@ fn on_delivery(id: u64, act: DeliveryAct, options: &mut CommandOptions) -> Comma
         DeliveryAct::Redate(due_ms) => Command::Reschedule { transfer, expected_at: due_ms.map(UtcMillis) },
         DeliveryAct::Close => Command::CloseTransfer { transfer, reason: parsed("short") },
         DeliveryAct::Cancel => Command::CancelTransfer { transfer, reason: None },
-    }
-}
-
-fn sourced(lines: &[Wanted]) -> Vec<SourcedLine> {
-    let source = |from| match from {
-        Supply::Store(store) => Source::Store(names::store(store)),
-        Supply::Group { group, may_split } => {
-            Source::Group { group: names::group(group), allow_split: may_split }
-        }
-    };
-    lines
-        .iter()
-        .map(|it| SourcedLine {
-            source: source(it.from),
-            item: names::product(it.product),
-            qty: quantity(it.qty),
-        })
-        .collect()
-}
-
-/// The lines in the form of the older commands, if each names its store.
-fn fixed(lines: &[Wanted]) -> Option<Vec<Line>> {
-    let fixed = |it: &Wanted| match it.from {
-        Supply::Store(store) => {
-            Some(Line { store: names::store(store), item: names::product(it.product), qty: quantity(it.qty) })
-        }
-        Supply::Group { .. } => None,
-    };
-    lines.iter().map(fixed).collect()
-}
-
-fn place(id: u64, purchase: &Purchase, options: &mut CommandOptions) -> Command {
-    let Purchase { kind, ttl_ms, .. } = *purchase;
-    let hold = hold(id);
-    let lines = sourced(&purchase.lines);
-    let reference = Some(names::reference(id));
-    options.accept_until = purchase.accept_until_ms.map(UtcMillis);
-    options.rerouting = purchase.may_reroute.then(|| Rerouting::new(names::group(ALL_STORES), false));
-    let action = match (kind, fixed(&purchase.lines).filter(|_| id.is_multiple_of(2))) {
-        (PurchaseKind::Cart, Some(lines)) => {
-            return Command::Reserve { hold, lines, ttl_ms, allow_partial: false, owner: None };
-        }
-        (PurchaseKind::Cart, None) => {
-            return Command::ReserveSourced { hold, lines, ttl_ms, allow_partial: false, owner: None };
-        }
-        (PurchaseKind::Immediate, Some(lines)) => {
-            OrderAction::Place { hold, lines, ttl_ms, owner: None, reference }
-        }
-        _ => {
-            let mode = if kind == PurchaseKind::Deferred {
-                FulfillmentMode::Deferred
-            } else {
-                FulfillmentMode::Immediate
-            };
-            let mut checkout = Checkout::new(Goods::Lines { hold, lines }, mode);
-            checkout.ttl_ms = ttl_ms;
-            checkout.reference = reference;
-            OrderAction::Checkout(Box::new(checkout))
-        }
-    };
-    Command::Order { order: names::order(id), action }
-}
-
-fn on_order(id: u64, number: u64, act: &OrderAct, options: &mut CommandOptions) -> Command {
-    let order = names::order(number);
-    let cart = hold(number);
-    let refund_id = |refund: u64| parsed(&format!("R{refund}"));
-    let action = match *act {
-        OrderAct::EditCart(ref lines) => {
-            return Command::ReplaceHoldLines { hold: cart, lines: sourced(lines) };
-        }
-        OrderAct::DropCart => return Command::Release { hold: cart, lines: None, reason: None },
-        OrderAct::Pickup(_) => return Command::Confirm { hold: cart, lines: None, reacquire: false },
-        OrderAct::CheckOut => {
-            OrderAction::Checkout(Box::new(Checkout::new(Goods::Cart(cart), FulfillmentMode::Deferred)))
-        }
-        OrderAct::Extend { ttl_ms } => OrderAction::Extend { ttl_ms },
-        OrderAct::ReplaceLines(ref lines) => match fixed(lines) {
-            Some(lines) => OrderAction::ReplaceLines { hold: hold(id), lines },
-            None => OrderAction::ReplaceSourced { hold: hold(id), lines: sourced(lines) },
-        },
-        OrderAct::Reroute => OrderAction::Reroute { hold: hold(id) },
-        OrderAct::Commit => OrderAction::Commit,
-        OrderAct::Pay(tender) => {
-            options.partial = tender.is_deposit;
-            options.tagged.if_short = tender.accepts_short.then_some(IfShort::Accept);
-            pay(tender)
-        }
-        OrderAct::Cancel(Cancellation { units, refund, terms }) => {
-            let mut amount = None;
-            match terms {
-                RefundTerms::Priced(price) => amount = Some(euros(price)),
-                RefundTerms::Unpriced => {}
-                RefundTerms::Waived => options.no_refund = true,
-                RefundTerms::ChargedBack { payment } => options.charged_back.push(numbered(payment)),
-            }
-            OrderAction::CancelLines {
-                refund: refund.map(refund_id),
-                lines: units.map(lines),
-                amount,
-                reason: None,
-            }
-        }
-        OrderAct::Edit { open, forced, accept_until_ms, refund } => {
-            options.forced.extend(forced.map(row));
-            options.accept_until = accept_until_ms.map(UtcMillis);
-            let mut request =
-                EditRequest::new(numbered(id), hold(id), lines(open).into_iter().map(Into::into).collect());
-            request.refund = refund.map(euros);
-            OrderAction::Edit(Box::new(request))
-        }
-        OrderAct::Pick(Some((shelf, 0))) => {
-            OrderAction::Pick { lines: Some(Vec::new()), cleared: vec![row(shelf)] }
-        }
-        OrderAct::Pick(part) => {
-            OrderAction::Pick { lines: part.map(|(shelf, qty)| vec![line(shelf, qty)]), cleared: Vec::new() }
-        }
-        OrderAct::HandOver { units, .. } => {
-            OrderAction::Fulfil { fulfillment: numbered(id), lines: units.map(lines) }
-        }
-        OrderAct::Return { origin, to, qty, is_damaged } => {
-            let mut request = ReturnRequest::new(numbered(id), vec![line(origin, qty)]);
-            request.to = (to != origin || options.occurred_at.is_some()).then(|| row(to).store);
-            request.block = is_damaged.then(|| hold(id));
-            OrderAction::Return(Box::new(request))
-        }
-        OrderAct::Refund { refund, amount, payment } => {
-            return Action::Refund {
-                order,
-                refund: refund_id(refund),
-                amount: euros(amount),
-                payment: payment.map(numbered),
-                reason: None,
-            }
-            .into();
-        }
-        OrderAct::Chargeback { payment } => {
-            return Action::Chargeback { order, payment: numbered(payment) }.into();
-        }
-        OrderAct::RecordRefund { ref debt, amount } => {
-            options.tagged.refunded = amount.map(euros);
-            match names::owed(debt) {
-                Owed::Payment(payment) => OrderAction::Refund { payment },
-                Owed::Refund(refund) => OrderAction::RefundLines { refund },
-            }
-        }
-        OrderAct::ReleaseRefund { ref debt, amount } => {
-            return Action::ReleaseRefund { order, refund: names::owed(debt), amount: amount.map(euros) }
-                .into();
-        }
-        OrderAct::DismissRefund(ref debt) => {
-            return Action::DismissRefund { order, refund: names::owed(debt) }.into();
-        }
-        OrderAct::Substitute { .. } => unreachable!("a substitution is an event"),
-    };
-    Command::Order { order, action }
-}
-
-fn pay(tender: Tender) -> OrderAction {
-    let payment = numbered(tender.payment);
-    let amount = (!tender.hides_amount).then(|| euros(tender.amount));
-    let outcome = PaymentOutcome::Succeeded;
-    match tender.hold {
-        Some(seen) => {
-            OrderAction::PayForHold { hold: hold(seen), payment, outcome, amount, reacquire: false }
-        }
-        None => OrderAction::Pay { payment, outcome, amount, reacquire: false },
     }
 }

@@ -2,7 +2,7 @@
 
 use holdfast_model::{History, OrderView, Reply};
 
-use super::{names, views};
+use super::names;
 use crate::shop::world::{Checked, ensure};
 
 /// The order is the first act of its day.
@@ -19,10 +19,7 @@ impl OrderWatch {
     pub fn check_version(&mut self, inventory: &History<'_>, reply: &Reply) -> Checked {
         let mut view = inventory.order(names::order(ORDER)).ok_or("the order is missing")?;
         let is_listed = !inventory.orders_with_refund_due(None, 1).items.is_empty();
-        ensure(
-            is_listed != views::order(&view).due.is_empty(),
-            "the list of orders with a refund due is wrong",
-        )?;
+        ensure(is_listed == view.is_refund_due(), "the list of orders with a refund due is wrong")?;
         let version = view.detail.get_or_insert_default().tagged.version.take();
         let has_changed = self.view.as_ref() != Some(&view);
         let is_idle = reply.replayed || reply.result.is_err();

@@ -58,6 +58,10 @@ fn debt(owed: &Owed) -> Debt {
     }
 }
 
+fn is_uncaptured(view: &OrderView, payment: &PaymentId) -> bool {
+    view.detail.as_ref().is_some_and(|detail| detail.tagged.uncaptured.contains(payment))
+}
+
 fn due_refund(
     view: &OrderView,
     owed: &Owed,
@@ -68,22 +72,31 @@ fn due_refund(
     let cap = view.detail.as_ref().and_then(|it| it.tagged.refund_caps.iter().find(|(of, _)| of == payment));
     DueRefund {
         debt: debt(owed),
-        key: view.refund_key(owed).unwrap_or_else(|| format!("{owed:?}")),
+        key: view.refund_key(owed).unwrap_or_else(|| match owed {
+            Owed::Payment(id) => id.to_string(),
+            Owed::Refund(id) => id.to_string(),
+        }),
         payment: number(payment),
         amount: amount.map(Amount::minor_units),
         units,
         cap: cap.map(|(_, cap)| cap.minor_units()),
+        is_void: is_uncaptured(view, payment),
     }
 }
 
 pub fn order(view: &OrderView) -> ShownOrder {
     let has_goods = view.hold.lines.iter().any(|line| line.confirmed > 0);
-    let mut shown = ShownOrder { open: reserved(&view.hold), has_goods, ..ShownOrder::default() };
+    let mut shown = ShownOrder {
+        open: reserved(&view.hold),
+        has_goods,
+        version: view.version(),
+        ..ShownOrder::default()
+    };
     for payment in view.payments.iter().filter(|it| it.state == PaymentState::RefundDue) {
         shown.due.push(due_refund(view, &Owed::Payment(payment.id.clone()), &payment.id, payment.amount, 0));
     }
     let Some(detail) = &view.detail else { return shown };
-    for refund in detail.refunds.iter().filter(|it| it.is_due()) {
+    for refund in detail.refunds.iter().filter(|it| it.is_due() && !is_uncaptured(view, &it.payment)) {
         shown.due.push(due_refund(
             view,
             &Owed::Refund(refund.id.clone()),

@@ -54,6 +54,13 @@ pub enum OrderTopic {
     Commit,
     Deposit,
     Pay,
+    /// A payment of which only the provider's webhooks tell.
+    StartCharge,
+    ContinueCharge,
+    FailCapture,
+    StaffRefund,
+    FailRefund,
+    Webhook,
     Cancel,
     CancelUnpriced,
     Edit,
@@ -99,7 +106,7 @@ pub struct Day {
     pub immediate_orders: usize,
     /// One request in this many is for any order, whatever its stage.
     pub strays: usize,
-    /// The time to live of some carts and orders.
+    /// The cluster's default time to live for carts and unpaid orders, unless it is that of a new cluster.
     pub ttl_ms: Option<u64>,
     /// The latest due time of a delivery, from now. Without it, nobody pre-orders or orders a kit.
     pub horizon_ms: Option<u64>,
@@ -109,8 +116,6 @@ pub struct Day {
     pub is_concurrent: bool,
     /// Whether the ERP's nightly file tells of some counts, as book entries that may agree with the records.
     pub has_nightly_files: bool,
-    /// Whether some payments ask to be accepted even if their goods are gone.
-    pub may_accept_short: bool,
     pub required: Required,
 }
 
@@ -133,7 +138,6 @@ impl Day {
         has_undated_counts: true,
         is_concurrent: false,
         has_nightly_files: false,
-        may_accept_short: true,
         required: situations::TILLS,
     };
 
@@ -150,9 +154,22 @@ impl Day {
             (O::CancelUnpriced, 4), (O::HandOver, 13), (O::Return, 10), (O::SendRefund, 6), (O::RecordRefund, 5),
         ],
         immediate_orders: 5,
-        ttl_ms: Some(120_000),
         required: situations::ONLINE,
         ..Self::TILLS
+    };
+
+    /// The same with cards, whose provider tells of each step by webhook, while the tills sell the last units.
+    pub const CARDS: Self = Self {
+        opening: (0, 20),
+        orders: &[
+            (O::Cart, 6), (O::ChangeCart, 9), (O::Place, 12), (O::PlaceAndPay, 4), (O::Extend, 3), (O::ReplaceLines, 10), (O::Pay, 4),
+            (O::Commit, 2), (O::Cancel, 4), (O::CancelUnpriced, 4), (O::Pick, 2), (O::HandOver, 14), (O::Return, 10), (O::SendRefund, 9),
+            (O::RecordRefund, 6), (O::StartCharge, 12), (O::ContinueCharge, 8), (O::FailCapture, 3), (O::StaffRefund, 3),
+            (O::FailRefund, 3), (O::Webhook, 14),
+        ],
+        has_undated_counts: false,
+        required: situations::CARDS,
+        ..Self::ONLINE
     };
 
     /// Online trade for concurrent clients. Nothing on a shelf is lost or damaged, because a request in flight may have picked it.
@@ -163,11 +180,10 @@ impl Day {
             (S::ChangeDelivery, 1),
         ],
         max_gap_ms: 200,
-        ttl_ms: Some(2_000),
-        has_undated_counts: false,
+        ttl_ms: Some(5_000),
         is_concurrent: true,
-        required: &[(&[""], situations::COMMON_ONLINE)],
-        ..Self::ONLINE
+        required: situations::STOREFRONT,
+        ..Self::CARDS
     };
 
     /// Scarce goods and concurrent clients, for about as long as a simulated cluster runs.
@@ -178,6 +194,7 @@ impl Day {
         stock: &[(S::Expect, 9), (S::Scan, 4), (S::CountedDelivery, 2), (S::Catalog, 3), (S::Arrive, 4), (S::ChangeDelivery, 6)],
         orders: &[
             (O::Place, 18), (O::Commit, 6), (O::Deposit, 6), (O::Pay, 9), (O::Cancel, 10), (O::Edit, 10), (O::Pick, 8), (O::HandOver, 6),
+            (O::StartCharge, 4), (O::ContinueCharge, 2), (O::FailCapture, 1), (O::Webhook, 4),
         ],
         immediate_orders: 0,
         strays: 4,
@@ -203,7 +220,6 @@ impl Day {
         mistakes: 6,
         immediate_orders: 0,
         strays: 5,
-        ttl_ms: Some(600_000),
         horizon_ms: Some(86_400_000),
         has_undated_counts: false,
         required: situations::MISTAKES,
@@ -229,7 +245,7 @@ impl Day {
         mistakes: 8,
         immediate_orders: 6,
         strays: 12,
-        ttl_ms: Some(3_600_000),
+        ttl_ms: Some(7_200_000),
         required: situations::REPORTERS,
         ..Self::MISTAKES
     };
@@ -279,6 +295,7 @@ impl Day {
         prologues: &[
             &[O::Place],
             &[O::Place, O::Deposit],
+            &[O::Place, O::Extend, O::Deposit, O::PassDeadline],
             &[O::Place, O::Deposit, O::Refund, O::SendRefund, O::RecordRefund],
             &[O::Place, O::Deposit, O::Refund, O::SendRefund, O::Chargeback],
             &[O::Place, O::Deposit, O::Commit, O::HandOver],
@@ -293,9 +310,30 @@ impl Day {
         strays: 1,
         ttl_ms: Some(1_000),
         has_undated_counts: false,
-        may_accept_short: false,
         required: situations::MONEY,
         ..Self::TILLS
+    };
+
+    /// A single order, whose payments and refunds take every turn at the provider.
+    pub const PROVIDER: Self = Self {
+        acts: 40,
+        orders: &[
+            (O::Deposit, 1), (O::Pay, 1), (O::Commit, 1), (O::Extend, 1), (O::Pick, 1), (O::HandOver, 2), (O::Return, 1), (O::Edit, 1),
+            (O::Cancel, 4), (O::Refund, 3), (O::Chargeback, 1), (O::SendRefund, 8), (O::RecordRefund, 4), (O::DecideHeldRefund, 2),
+            (O::PassDeadline, 1), (O::StartCharge, 3), (O::ContinueCharge, 4), (O::FailCapture, 1), (O::StaffRefund, 3),
+            (O::FailRefund, 3), (O::Webhook, 10),
+        ],
+        prologues: &[
+            &[O::Place],
+            &[O::Place, O::Pay],
+            &[O::Place, O::Deposit, O::Pay],
+            &[O::Place, O::StartCharge, O::Webhook],
+            &[O::Place, O::StartCharge, O::Webhook, O::Cancel],
+            &[O::Place, O::StartCharge, O::Webhook, O::HandOver],
+            &[O::Place, O::Pay, O::StaffRefund, O::CancelUnpriced, O::SendRefund],
+        ],
+        required: situations::PROVIDER,
+        ..Self::MONEY
     };
 }
 

@@ -5,6 +5,7 @@ pub(super) mod dice;
 mod goods;
 mod orders;
 mod payments;
+mod provider;
 mod reporters;
 mod stock;
 mod trading;

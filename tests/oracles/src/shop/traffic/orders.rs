@@ -3,7 +3,9 @@
 use super::reporters::sole_channel;
 use super::{Discipline, OrderTopic, Step, StockTopic, Traffic, UNKNOWN_ID};
 use crate::shop::world::ALL_STORES;
-use crate::shop::world::act::{Act, OrderAct, Purchase, PurchaseKind, Reporting, Supply, Tender, Wanted};
+use crate::shop::world::act::{
+    Act, OrderAct, PaymentStatus, Purchase, PurchaseKind, Reporting, Supply, Tender, Wanted,
+};
 use crate::shop::world::money::PRICE;
 use crate::shop::world::orders::{Order, Stage};
 use crate::shop::world::reports::Channel;
@@ -35,10 +37,17 @@ impl Traffic {
             OrderTopic::ReplaceLines => self.replace_lines(),
             OrderTopic::Reroute => self.reroute(),
             OrderTopic::Commit => {
-                self.request_on(self.agreed_order(&|it| is_placed(it) && !it.is_immediate)?, OrderAct::Commit)
+                let id = self.agreed_order(&|it| (is_placed(it) || it.is_withheld) && !it.is_immediate)?;
+                self.request_on(id, OrderAct::Commit)
             }
             OrderTopic::Deposit => self.pay(true),
             OrderTopic::Pay => self.pay(false),
+            OrderTopic::StartCharge => self.start_charge(),
+            OrderTopic::ContinueCharge => self.continue_charge(),
+            OrderTopic::FailCapture => self.fail_capture(),
+            OrderTopic::StaffRefund => self.refund_at_dashboard(),
+            OrderTopic::FailRefund => self.fail_refund(),
+            OrderTopic::Webhook => self.deliver_any_webhook(),
             OrderTopic::Cancel => self.cancel(false),
             OrderTopic::CancelUnpriced => self.cancel(true),
             OrderTopic::Edit => self.edit(),
@@ -103,15 +112,11 @@ impl Traffic {
     }
 
     fn purchase(&self, kind: PurchaseKind) -> Purchase {
-        let mut purchase =
-            Purchase { kind, lines: self.lines(), ttl_ms: self.day.ttl_ms, ..Purchase::default() };
+        let mut purchase = Purchase { kind, lines: self.lines(), ..Purchase::default() };
         purchase.hides_amounts = self.day.horizon_ms.is_none() && self.dice.one_in(6);
         if self.day.has_one_order() {
             purchase.lines = vec![Wanted { product: Product::Item(0), from: Supply::Store(0), qty: 3 }];
             return purchase;
-        }
-        if !self.dice.one_in(if self.day.has_races() { 2 } else { 3 }) {
-            purchase.ttl_ms = None;
         }
         if kind != PurchaseKind::Cart {
             purchase.reporting = self.reporting();
@@ -164,11 +169,10 @@ impl Traffic {
         let id = self.next_id();
         let tender = Tender {
             payment: 0,
+            status: PaymentStatus::Captured,
             amount,
             is_deposit: false,
             hides_amount: purchase.hides_amounts,
-            accepts_short: false,
-            hold: Some(id),
         };
         self.request_all(vec![Act::Place(purchase), Act::OnOrder(id, OrderAct::Pay(tender))], true)
     }
@@ -249,10 +253,10 @@ impl Traffic {
         let has_refund =
             self.day.discipline != Discipline::Orderly && self.dice.one_in(self.day.strays.min(4));
         let accept_until_ms = self.patience().filter(|_| !order.is_immediate);
-        self.request_on(
-            id,
-            OrderAct::Edit { open, forced, accept_until_ms, refund: has_refund.then(|| self.amount()) },
-        )
+        let refund = has_refund.then(|| self.amount());
+        let seen_changes = order.changes;
+        let version = order.shown.version.filter(|_| seen_changes > 0 || order.has_reports);
+        self.request_on(id, OrderAct::Edit { open, forced, accept_until_ms, refund, seen_changes, version })
     }
 
     /// One of the lines of `units`, or else a unit of the first shelf.

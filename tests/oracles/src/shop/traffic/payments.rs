@@ -1,10 +1,10 @@
 //! Draws payments, cancellations and refunds, and plays the order service that pays the refunds out.
 
 use super::{Discipline, OrderTopic, Traffic, UNKNOWN_ID};
-use crate::shop::world::act::{Cancellation, Debt, OrderAct, RefundTerms, Tender};
+use crate::shop::world::act::{Cancellation, Debt, OrderAct, PaymentStatus, RefundTerms, Tender};
 use crate::shop::world::money::PRICE;
 use crate::shop::world::orders::{Order, Stage};
-use crate::shop::world::provider::Payout;
+use crate::shop::world::provider::{Payout, Provider};
 use crate::shop::world::units::Units;
 
 /// It is well below Holdfast's limit, which requests in flight must not reach.
@@ -15,7 +15,7 @@ const GESTURE: u64 = 3;
 
 impl Traffic {
     /// Numbers restart in every order, to check that a refund's idempotency key is not derived from its id alone.
-    fn number_in(&mut self, id: u64) -> u64 {
+    pub(super) fn number_in(&mut self, id: u64) -> u64 {
         let account = &mut self.shop.order_mut(id).account;
         account.last_number += 1;
         account.last_number
@@ -25,41 +25,57 @@ impl Traffic {
         [100, 400, PRICE, 2500][self.dice.below(4)]
     }
 
+    /// A payment whose money has arrived, as Holdfast knows.
     pub(super) fn any_payment(&self, id: u64) -> Option<u64> {
-        self.dice.choose(&self.shop.orders[&id].account.payments).map(|it| it.id)
+        let Order { account, provider, .. } = &*self.shop.orders[&id];
+        self.dice
+            .choose(&account.payments)
+            .filter(|it| it.is_captured && provider.arrived(it.id) > 0)
+            .map(|it| it.id)
     }
 
+    /// The buyer pays at the checkout, which tells Holdfast at once.
     pub(super) fn pay(&mut self, is_deposit: bool) -> Option<()> {
+        let (id, tender) = self.tender(is_deposit)?;
+        self.can_judge_payment(id).then_some(())?;
+        self.request_on(id, OrderAct::Pay(tender))
+    }
+
+    /// A new payment, and its order.
+    pub(super) fn tender(&mut self, is_deposit: bool) -> Option<(u64, Tender)> {
+        let is_late = self.dice.one_in(5);
         let id = self.order(&|it| {
-            !it.is_cart && !it.account.is_paid && !matches!(it.stage, Stage::Cancelled | Stage::Expired)
+            let is_over = it.stage == Stage::Cancelled || (it.stage == Stage::Expired && !is_late);
+            !(it.is_cart || it.account.is_paid || is_over)
         })?;
         let payment = self.number_in(id);
-        let order = &self.shop.orders[&id];
-        let account = &order.account;
-        // Whether such a payment buys anything depends on which reports have arrived.
-        let may_seem_cancelled =
-            order.overtaken > 0 || (!self.shop.is_agreed(id) && !order.cancelled.is_empty());
-        if account.payments.len() >= MAX_PAYMENTS
-            || may_seem_cancelled
-            || (order.is_immediate && !self.can_leave(order.open))
-        {
+        let Order { account, provider, is_cart, .. } = &*self.shop.orders[&id];
+        if *is_cart || provider.charges.len() >= MAX_PAYMENTS {
             return None;
         }
         let rest = account.price.saturating_sub(account.taken());
         // A gift card may be reported after the payment of the rest.
         let is_part = is_deposit || (self.day.has_one_order() && self.dice.one_in(2));
         let amount = if is_part { rest * self.dice.between(1, 29) / 30 } else { rest }.max(SMALLEST_PAYMENT);
-        // An order's first hold has the order's number, so a payment for it is outdated if the lines were replaced.
-        let names_hold = self.day.draws_on_orders(OrderTopic::ChangeCart) || self.dice.one_in(4);
-        let hold = names_hold.then(|| if self.dice.one_in(2) { id } else { order.hold });
         let hides_amount = account.hides_amounts && self.dice.one_in(2);
-        // Goods that a till has rung up must not move to another store while its report is on its way.
-        let must_stay = order.may_reroute && !self.shop.is_agreed(id);
-        let accepts_short = self.day.may_accept_short && (must_stay || self.next_id().is_multiple_of(6));
-        self.request_on(
-            id,
-            OrderAct::Pay(Tender { payment, amount, is_deposit, hides_amount, accepts_short, hold }),
-        )
+        Some((id, Tender { payment, status: PaymentStatus::Captured, amount, is_deposit, hides_amount }))
+    }
+
+    /// Whether the goods tell what a payment must do now.
+    pub(super) fn can_judge_payment(&self, id: u64) -> bool {
+        let order = &self.shop.orders[&id];
+        // While a hand-over is unreported, the order may seem cancelled, or its goods may move to another store.
+        let depends_on_reports = order.overtaken > 0
+            || (!self.shop.is_agreed(id) && (order.may_reroute || !order.cancelled.is_empty()));
+        // The goods of an immediate order leave with the payment, so they must be there or be known to be gone.
+        let units = order.open + order.cancelled;
+        let are_known = units.lines().into_iter().all(|(shelf, _)| self.shop.is_known(shelf));
+        let is_refusable = are_known && !order.has_forced_line;
+        !depends_on_reports
+            && (!order.is_immediate
+                || order.stage == Stage::Cancelled
+                || self.can_leave(units)
+                || is_refusable)
     }
 
     pub(super) fn cancel(&mut self, is_unpriced: bool) -> Option<()> {
@@ -104,11 +120,15 @@ impl Traffic {
                     refund,
                     amount: self.amount(),
                     payment: payment.filter(|_| self.dice.one_in(2)),
+                    is_paid: false,
                 },
             );
         }
         (account.unpriced_units == 0 && !account.is_owed_everything).then_some(())?;
-        self.request_on(id, OrderAct::Refund { refund, amount: GESTURE, payment: Some(payment?) })
+        self.request_on(
+            id,
+            OrderAct::Refund { refund, amount: GESTURE, payment: Some(payment?), is_paid: false },
+        )
     }
 
     /// Sends a due refund to the provider, perhaps not for the first time.
@@ -117,7 +137,7 @@ impl Traffic {
         // Without a cap, only the order of the refunds keeps one without an amount from taking what an earlier one was promised.
         let refund =
             if account.hides_amounts { shown.due.first() } else { self.dice.choose(&shown.due) }?.clone();
-        if let Err(violation) = self.shop.pay_out(id, refund) {
+        if let Err(violation) = self.shop.pay_out(id, &refund) {
             self.violation = Some(violation);
         }
         Some(())
@@ -125,24 +145,30 @@ impl Traffic {
 
     pub(super) fn record_any_refund(&mut self) -> Option<()> {
         let is_incomplete = |it: &Payout| !it.is_recorded || it.is_amount_untold;
-        let id = self.order(&|it| it.account.payouts.iter().any(is_incomplete))?;
+        let id = self.order(&|it| it.provider.payouts.iter().any(is_incomplete))?;
         if self.dice.one_in(6) {
             return self.request_on(
                 id,
-                OrderAct::RecordRefund { debt: Debt::Refund(UNKNOWN_ID.to_string()), amount: None },
+                OrderAct::RecordRefund {
+                    debt: Debt::Refund(UNKNOWN_ID.to_string()),
+                    key: None,
+                    amount: None,
+                },
             );
         }
-        self.record_refund(id, &is_incomplete)
+        self.record_refund(id, &|_, payout| is_incomplete(payout))
     }
 
     /// If the provider has priced a refund, its amount is told at once, afterwards or never.
-    fn record_refund(&mut self, id: u64, fits: &dyn Fn(&Payout) -> bool) -> Option<()> {
-        let payouts: Vec<_> = self.shop.orders[&id].account.payouts.iter().filter(|it| fits(it)).collect();
+    fn record_refund(&mut self, id: u64, fits: &dyn Fn(&Provider, &Payout) -> bool) -> Option<()> {
+        let provider = &self.shop.orders[&id].provider;
+        let payouts: Vec<_> = provider.payouts.iter().filter(|it| fits(provider, it)).collect();
         let payout = self.dice.choose(&payouts)?;
         let tells_amount =
             payout.is_amount_untold && matches!(payout.debt, Debt::Refund(_)) && self.dice.one_in(2);
         let act = OrderAct::RecordRefund {
             debt: payout.debt.clone(),
+            key: payout.key.clone(),
             amount: tells_amount.then_some(payout.amount),
         };
         self.request_on(id, act)
@@ -153,24 +179,39 @@ impl Traffic {
         let held = self.dice.choose(&order.shown.held)?;
         let debt = held.debt.clone();
         let act = match (held.needs_amount, self.dice.one_in(3)) {
-            (true, false) => OrderAct::ReleaseRefund { debt, amount: Some(held.units * PRICE) },
+            (true, false) => OrderAct::ReleaseRefund { debt, amount: Some(held.units.max(1) * PRICE) },
             (false, true) => OrderAct::DismissRefund(debt),
             _ => OrderAct::ReleaseRefund { debt, amount: None },
         };
         self.request_on(id, act)
     }
 
-    /// Draws the next step towards having no refund in flight, due or held.
+    /// Draws the next step towards having no open authorization or webhook, and no refund in flight, due or held.
     pub(super) fn close_accounts(&mut self) {
-        let is_in_flight = |it: &Payout| !it.is_recorded;
+        let authorization = |it: &Order| {
+            it.provider.charges.iter().copied().find(|it| it.status == PaymentStatus::Authorized)
+        };
         let is_open = |it: &Order| {
-            it.shown.due.len() + it.shown.held.len() > 0 || it.account.payouts.iter().any(is_in_flight)
+            it.shown.due.len() + it.shown.held.len() + it.provider.undelivered().count() > 0
+                || it.provider.payouts.iter().any(|payout| it.provider.awaits_record(payout))
+                || authorization(it).is_some()
         };
         let Some((&id, _)) = self.shop.orders.iter().find(|(_, it)| is_open(it)) else { return };
         self.send_refund(id);
-        if self.record_refund(id, &is_in_flight).or_else(|| self.decide_held_refund(id)).is_none() {
-            self.violation
-                .get_or_insert_with(|| format!("order {id}: a refund stays due after it was recorded"));
+        if let Some(charge) = authorization(&self.shop.orders[&id]) {
+            self.end_authorization(id, charge);
+        }
+        if self.steps.is_empty()
+            && self
+                .deliver_webhook(id)
+                .or_else(|| self.record_refund(id, &Provider::awaits_record))
+                .or_else(|| self.decide_held_refund(id))
+                .is_none()
+        {
+            let order = &self.shop.orders[&id];
+            self.violation.get_or_insert_with(|| {
+                format!("order {id}: a due refund is stuck at the provider: {order:?}")
+            });
         }
     }
 }

@@ -135,14 +135,14 @@ pub enum DeliveryAct {
     Cancel,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Supply {
     Store(usize),
     Group { group: usize, may_split: bool },
 }
 
 /// A line of a cart or an order. No two lines of one request have an item in common.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Wanted {
     pub product: Product,
     pub from: Supply,
@@ -163,7 +163,6 @@ pub struct Purchase {
     pub lines: Vec<Wanted>,
     /// The latest delivery that the customer will wait for.
     pub accept_until_ms: Option<i64>,
-    pub ttl_ms: Option<u64>,
     pub may_reroute: bool,
     /// Whether payments may be reported without amounts. Holdfast cannot check a refund then, so the shop must.
     pub hides_amounts: bool,
@@ -171,7 +170,7 @@ pub struct Purchase {
 }
 
 /// Where units are optional, `None` means all that are open. Payments and refunds are numbered within their order.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OrderAct {
     EditCart(Vec<Wanted>),
     DropCart,
@@ -191,6 +190,10 @@ pub enum OrderAct {
         forced: Option<usize>,
         accept_until_ms: Option<i64>,
         refund: Option<u64>,
+        /// The number of changes that the order had had when the edit was prepared.
+        seen_changes: u64,
+        /// The order's version at that time, if Holdfast demands it.
+        version: Option<u64>,
     },
     /// Staff pack other goods of their store, or state a line's real weight. Each side is a shelf and a quantity.
     Substitute {
@@ -214,13 +217,20 @@ pub enum OrderAct {
         refund: u64,
         amount: u64,
         payment: Option<u64>,
+        /// Whether staff have made it at the provider's dashboard.
+        is_paid: bool,
     },
     Chargeback {
         payment: u64,
     },
     RecordRefund {
         debt: Debt,
+        key: Option<String>,
         amount: Option<u64>,
+    },
+    FailRefund {
+        debt: Debt,
+        key: Option<String>,
     },
     ReleaseRefund {
         debt: Debt,
@@ -229,19 +239,27 @@ pub enum OrderAct {
     DismissRefund(Debt),
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PaymentStatus {
+    Pending,
+    Declined,
+    Authorized,
+    Captured,
+    /// An authorization has lapsed or was voided, or a capture has failed.
+    Revoked,
+}
+
+/// A payment at one step of its life.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Tender {
     pub payment: u64,
+    pub status: PaymentStatus,
     pub amount: u64,
     pub is_deposit: bool,
     pub hides_amount: bool,
-    /// Whether the shop takes the money even if the goods are gone.
-    pub accepts_short: bool,
-    /// The hold that the buyer saw.
-    pub hold: Option<u64>,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cancellation {
     pub units: Option<Units>,
     pub refund: Option<u64>,
@@ -261,6 +279,13 @@ pub enum RefundTerms {
 pub enum Debt {
     Payment(u64),
     Refund(String),
+}
+
+impl Debt {
+    /// The id that the shop gives to a refund of an order.
+    pub fn refund_id(number: u64) -> String {
+        format!("R{number}")
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -21,6 +21,8 @@ pub struct ShownRow {
 pub struct ShownOrder {
     pub open: Units,
     pub has_goods: bool,
+    /// `None` if the order has changed since it was shown.
+    pub version: Option<u64>,
     pub picked: Units,
     pub is_ready: [bool; STORES],
     /// For each shelf, the units that wait for goods, and when the last of them arrives.
@@ -241,16 +243,18 @@ impl Shop {
 
     /// Checks an order's money at the end of the day. `has_notice` tells whether the order has a notice with a code.
     pub(in crate::shop) fn check_account(&mut self, id: u64, has_notice: &dyn Fn(&str) -> bool) -> Checked {
-        let Order { account, shown, .. } = &*self.orders[&id];
+        let Order { account, provider, shown, .. } = &*self.orders[&id];
         let is_charged_back = |payment| account.payment(payment).is_charged_back;
-        if account.paid_out(&|it| is_charged_back(it.payment)) > 0 {
+        if provider.paid_out(&|it| is_charged_back(it.payment)) > 0 {
             ensure(
                 has_notice("refunded_and_charged_back"),
                 "nobody is told of a refund that was charged back too",
             )?;
         }
-        let superseded = shown.shares.iter().filter(|it| is_charged_back(it.0)).filter_map(|it| it.1).sum();
-        let case = account.judge(superseded, has_notice("refund_capped"))?;
+        let shares =
+            shown.shares.iter().filter(|it| is_charged_back(it.0) && !account.payment(it.0).is_surplus);
+        let superseded = shares.filter_map(|it| it.1).sum();
+        let case = account.judge(provider, superseded, has_notice("refund_capped"))?;
         self.situations.note(case, true);
         Ok(())
     }

@@ -95,10 +95,17 @@ impl Shop {
             _ if order.is_cart => Refuse("a cart was taken for an order"),
             // The money has moved, whatever has become of the order.
             OrderAct::Pay(_) | OrderAct::Chargeback { .. } => Accept,
-            OrderAct::RecordRefund { ref debt, .. } => Expectation::only_if(
-                order.account.payout(debt).is_some(),
-                "a refund that nobody owed was recorded",
-            ),
+            OrderAct::RecordRefund { ref debt, ref key, .. }
+                if order.provider.payout(debt, key.as_deref()).is_none() =>
+            {
+                Refuse("a refund that nobody owed was recorded")
+            }
+            // A report that overtakes another may be refused, and is then sent again.
+            OrderAct::RecordRefund { .. }
+            | OrderAct::FailRefund { .. }
+            | OrderAct::Refund { is_paid: true, .. } => {
+                Expectation::surely_if(order.provider.undelivered().all(|it| it == act))
+            }
             OrderAct::Refund { amount, payment, .. } => order.account.expect_refund(amount, payment),
             OrderAct::ReleaseRefund { ref debt, amount: None } | OrderAct::DismissRefund(ref debt) => {
                 Expectation::only_if(
@@ -109,6 +116,8 @@ impl Shop {
             OrderAct::ReleaseRefund { .. } | OrderAct::Reroute | OrderAct::Substitute { .. } => Either,
             _ if !self.is_agreed(id) => Either,
             OrderAct::Commit if order.is_immediate => Refuse("an immediate order was committed"),
+            OrderAct::Commit if order.stage == Stage::Open && order.is_withheld => Accept,
+            OrderAct::Commit if order.may_reacquire() && !self.is_at_version_10 => self.expect_goods(id),
             OrderAct::Commit => in_stage(&[Stage::Placed]).and(self.expect_goods(id)),
             OrderAct::Extend { .. } => in_stage(&[Stage::Placed]),
             OrderAct::ReplaceLines(ref lines) => {
@@ -134,13 +143,20 @@ impl Shop {
                     _ => goods,
                 }
             }
-            OrderAct::Edit { open, forced, accept_until_ms, refund } => {
+            OrderAct::Edit { seen_changes, .. } if seen_changes != order.changes => {
+                Refuse("an edit overwrote a change that it had not seen")
+            }
+            OrderAct::Edit { open, forced, accept_until_ms, refund, version, .. } => {
                 let more = order.unforced_growth(open, forced);
                 is_live
+                    .and(Expectation::surely_if(version.is_none() || version == order.shown.version))
                     .and(Expectation::surely_if(self.can_promise(more, accept_until_ms, Units::NONE)))
                     .and(refund.map_or(Accept, |amount| order.account.expect_refund(amount, None)))
             }
             OrderAct::Pick(part) => has_open(part.map(|(shelf, qty)| Units::on(shelf, qty))),
+            OrderAct::HandOver { .. } if order.is_withheld => {
+                Refuse("goods left for money that is known to be revoked")
+            }
             OrderAct::HandOver { scope: Some(store), .. } if order.open.in_store(store) != order.open => {
                 Refuse("a store fulfilled an order from another store's shelf")
             }
@@ -179,13 +195,22 @@ impl Shop {
             Act::OnDelivery(id, _) => self.deliveries[&id].in_transit == 0,
             Act::OnOrder(id, ref act) => self.orders.get(&id).is_some_and(|order| match *act {
                 OrderAct::CheckOut => !order.is_cart,
-                OrderAct::Commit => matches!(order.stage, Stage::Open | Stage::Fulfilled),
+                OrderAct::Commit => {
+                    order.stage == Stage::Fulfilled || (order.stage == Stage::Open && !order.is_withheld)
+                }
+                OrderAct::Pay(tender) => !order.account.is_news(tender),
                 OrderAct::DropCart | OrderAct::Cancel(Cancellation { units: None, .. }) => {
                     order.has_ended() || !self.is_agreed(id)
                 }
                 OrderAct::Chargeback { payment } => order.account.payment(payment).is_charged_back,
-                OrderAct::RecordRefund { ref debt, .. } => {
-                    order.account.payout(debt).is_some_and(|it| it.is_recorded)
+                _ if order.provider.is_acknowledged(act) => true,
+                OrderAct::RecordRefund { ref debt, ref key, .. }
+                | OrderAct::FailRefund { ref debt, ref key } => {
+                    order.provider.payout(debt, key.as_deref()).is_some_and(|it| {
+                        let is_moot = it.is_recorded || it.has_failed || it.is_void;
+                        order.account.find(it.payment).is_some_and(|payment| payment.is_revoked)
+                            || (is_moot && matches!(act, OrderAct::RecordRefund { .. }))
+                    })
                 }
                 OrderAct::ReleaseRefund { ref debt, .. } | OrderAct::DismissRefund(ref debt) => {
                     order.shown.held.iter().all(|it| it.debt != *debt)
@@ -218,7 +243,16 @@ impl Shop {
         let [tried, applied] = act.names();
         self.situations.note_of(order.state(), tried, true);
         self.situations.note_of(order.state(), applied, matches!(verdict, Verdict::Applied { .. }));
+        self.situations.note("webhook twice", order.provider.is_acknowledged(act));
+        let is_overtaking = order.provider.undelivered().skip(1).any(|it| it == act);
+        self.situations.note("webhook overtakes another", is_overtaking);
         let (case, has_occurred) = match *act {
+            OrderAct::HandOver { .. } if order.is_withheld => {
+                ("handover after a revocation refused", !order.has_ended())
+            }
+            OrderAct::Edit { seen_changes, .. } if seen_changes != order.changes => {
+                ("outdated edit refused", !order.has_ended())
+            }
             OrderAct::Reroute => ("order stays in a closed store", self.has_closed(order.shown.open)),
             OrderAct::CheckOut if self.has_off_sale(order.open) => ("checkout off sale refused", true),
             OrderAct::CheckOut => ("short checkout refused", order.stage == Stage::Cart),

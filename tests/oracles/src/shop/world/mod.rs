@@ -7,6 +7,7 @@ pub mod deliveries;
 mod expectation;
 pub mod money;
 pub mod orders;
+mod payments;
 mod promises;
 pub mod provider;
 pub mod reports;
@@ -93,6 +94,8 @@ pub struct Shop {
     pub now_ms: i64,
     pub shelves: [Shelf; SHELVES],
     pub situations: Situations,
+    /// Whether the cluster is held at model version 10, whose rules promise less.
+    pub(super) is_at_version_10: bool,
     pub(super) orders: BTreeMap<u64, Box<Order>>,
     pub(super) deliveries: BTreeMap<u64, Delivery>,
     pub(super) bins: BTreeMap<u64, Bin>,
@@ -139,23 +142,33 @@ impl Shop {
             return ensure(verdict == Verdict::Replayed, "a retry was not replayed");
         }
         self.note_verdict(act, verdict);
+        self.follow_verdict(*id, act, verdict)?;
+        if let Act::OnOrder(order, act) = act
+            && verdict != Verdict::Refused
+        {
+            self.order_mut(*order).provider.acknowledge(act);
+        }
+        Ok(())
+    }
+
+    fn follow_verdict(&mut self, id: u64, act: &Act, verdict: Verdict) -> Checked {
         match (self.expect(act), verdict) {
             (Expectation::Accept, Verdict::Refused) => Err("a possible request was refused".to_owned()),
             (_, Verdict::Refused) => Ok(()),
             (_, Verdict::Replayed) => ensure(
-                !self.moot.insert(*id) || self.is_so_already(act),
+                !self.moot.insert(id) || self.is_so_already(act),
                 "a new request was taken for a retry",
             ),
             (Expectation::Refuse(why), _) => Err(why.to_owned()),
             (_, Verdict::LacksGoods) => {
-                self.applied.insert(*id);
+                self.applied.insert(id);
                 self.refund_for_lack_of_goods(act)
             }
             (_, Verdict::Applied { open, seq }) => {
-                self.applied.insert(*id);
+                self.applied.insert(id);
                 self.check_goods_bought(act, open)?;
                 let before = self.shelves.each_ref().map(|shelf| shelf.units);
-                self.perform(*id, act, Some(open))?;
+                self.perform(id, act, Some(open))?;
                 for (shelf, units) in self.shelves.iter_mut().zip(before) {
                     if shelf.units != units {
                         shelf.last_seq = seq;

@@ -1,10 +1,9 @@
 //! Carts and orders: which goods are set aside for a customer, and which the customer has at home.
 
-use super::act::{
-    Act, Cancellation, OrderAct, Purchase, PurchaseKind, RefundTerms, Reporting, Supply, Tender,
-};
+use super::act::{Act, Cancellation, OrderAct, Purchase, PurchaseKind, RefundTerms, Reporting, Supply};
 use super::books::{Announced, ShownOrder};
 use super::money::{Account, PRICE};
+use super::provider::Provider;
 use super::units::{ITEMS, Product, SHELVES, STORES, Units};
 use super::{Checked, Shop, ensure};
 
@@ -26,8 +25,18 @@ pub struct Order {
     pub is_cart: bool,
     pub is_immediate: bool,
     pub may_expire: bool,
+    /// Whether the shop has chosen the deadline, so that a deposit does not remove it.
+    pub is_extended: bool,
     pub may_reroute: bool,
-    pub hold: u64,
+    /// Whether the buyer has agreed to wait for a delivery, and whether the order surely does.
+    pub may_wait: bool,
+    pub is_preorder: bool,
+    /// Whether an item's total has risen while the order was unpaid.
+    pub has_grown: bool,
+    /// Whether a payment is known to be revoked, and no payment or commit has taken its place.
+    pub is_withheld: bool,
+    /// The number of its cancellations, hand-overs and edits.
+    pub changes: u64,
     pub reporting: Reporting,
     pub open: Units,
     pub picked: Units,
@@ -58,6 +67,7 @@ pub struct Order {
     /// How often a store has come to have all of its open units picked.
     pub times_ready: u64,
     pub account: Account,
+    pub provider: Provider,
     pub announced: Announced,
     /// What Holdfast showed last.
     pub shown: ShownOrder,
@@ -97,6 +107,13 @@ impl Order {
         (open - self.open).map(&|shelf, qty| if forced == Some(shelf) { 0 } else { qty })
     }
 
+    /// Follows a request that is about to give the order the `open` units.
+    fn restate(&mut self, open: Units, is_at_version_10: bool) {
+        let has_more = (0..ITEMS).any(|item| open.of_item(item).total() > self.open.of_item(item).total());
+        self.has_grown |= has_more && self.stage == Stage::Placed && !is_at_version_10;
+        self.has_new_lines = true;
+    }
+
     /// Takes a hand-over from the open units, or else from those that the store does not know it has lost.
     fn take(&mut self, shelf: usize, qty: u64) {
         let own = qty.min(self.open[shelf]);
@@ -129,8 +146,7 @@ impl Shop {
     }
 
     pub(super) fn place(&mut self, id: u64, purchase: &Purchase, open: Units) -> Checked {
-        let &Purchase { kind, ref lines, accept_until_ms, ttl_ms, may_reroute, hides_amounts, reporting } =
-            purchase;
+        let &Purchase { kind, ref lines, accept_until_ms, may_reroute, hides_amounts, reporting } = purchase;
         self.check_sourcing(lines, open)?;
         self.check_promise(open, accept_until_ms)?;
         let is_short =
@@ -153,9 +169,10 @@ impl Shop {
             stage: if is_cart { Stage::Cart } else { Stage::Placed },
             is_cart,
             is_immediate: kind == PurchaseKind::Immediate,
-            may_expire: ttl_ms.is_some(),
+            may_expire: true,
             may_reroute,
-            hold: id,
+            may_wait: accept_until_ms.is_some(),
+            is_preorder,
             reporting,
             open,
             queued: [self.turn; SHELVES],
@@ -176,12 +193,20 @@ impl Shop {
         }
         ensure(!order.has_ended(), "an order expired after it had ended")?;
         order.stage = Stage::Expired;
+        order.is_preorder = false;
         order.cancelled = std::mem::take(&mut order.open);
         order.account.cancel(0, RefundTerms::Unpriced, true);
         self.contested.insert(id);
         self.situations.note("reservation expired", true);
         self.situations.note("deposit of an expired order", order.account.taken() > 0);
         Ok(())
+    }
+
+    /// Checks, long after the last act, that no cart or unpaid order has kept its goods.
+    pub(in crate::shop) fn check_deadline(&self, id: u64) -> Checked {
+        let order = &self.orders[&id];
+        let is_overdue = order.may_expire && !order.is_extended && !order.has_ended();
+        ensure(!is_overdue || self.is_at_version_10, "it was abandoned, and has not expired")
     }
 
     /// Performs act number `number` on order `id`.
@@ -196,14 +221,12 @@ impl Shop {
         let was_ready = ready_stores(order.open, order.picked);
         let state = order.state();
         let reserved = granted.unwrap_or_default();
+        let is_repeat = order.provider.is_acknowledged(act);
+        ensure(!is_repeat || matches!(act, OrderAct::Pay(_)), "a webhook took effect twice")?;
+        order.shown.version = None;
         match *act {
             OrderAct::EditCart(ref lines) | OrderAct::ReplaceLines(ref lines) => {
-                // Restating the same lines only ends an order's rerouting, so a buyer has seen nothing else.
-                let keeps_hold = order.is_cart || (order.may_reroute && reserved == order.open);
-                if !keeps_hold {
-                    order.hold = number;
-                }
-                order.has_new_lines = true;
+                order.restate(reserved, self.is_at_version_10);
                 self.check_sourcing(lines, reserved)?;
                 self.replace_lines(id, reserved)?;
             }
@@ -233,17 +256,13 @@ impl Shop {
                 order.stage = Stage::Fulfilled;
                 self.hand_over(id, units)?;
             }
-            OrderAct::Extend { .. } => {}
-            OrderAct::Commit => {
-                order.stage = Stage::Open;
-                order.may_expire = false;
-            }
-            OrderAct::Pay(tender) => self.pay(id, tender)?,
+            OrderAct::Extend { .. } => order.is_extended |= order.may_expire,
+            OrderAct::Commit => order.release_goods(),
+            OrderAct::Pay(tender) => self.hear_of_payment(id, tender)?,
             OrderAct::Cancel(cancellation) => self.cancel(id, cancellation, reserved),
-            OrderAct::Edit { open, forced, accept_until_ms, refund } => {
-                if open != order.open {
-                    order.hold = number;
-                }
+            OrderAct::Edit { open, forced, accept_until_ms, refund, .. } => {
+                order.restate(open, self.is_at_version_10);
+                order.may_wait |= accept_until_ms.is_some();
                 order.account.promise(refund.unwrap_or(0));
                 let more = order.unforced_growth(open, forced);
                 self.check_promise(more, accept_until_ms)?;
@@ -287,11 +306,25 @@ impl Shop {
                 }
                 self.situations.note(if is_damaged { "damaged return" } else { "return" }, true);
             }
+            OrderAct::Refund { amount, payment: Some(payment), is_paid: true, .. } => {
+                order.account.add_staff_refund(payment, amount);
+                self.situations.note("refund by staff", true);
+            }
             OrderAct::Refund { amount, .. } => order.account.promise(amount),
             OrderAct::Chargeback { payment } => self.charge_back(id, payment),
-            OrderAct::RecordRefund { ref debt, amount } => {
-                let was_recorded = order.account.record(debt, amount.is_some());
+            OrderAct::RecordRefund { ref debt, ref key, .. } => {
+                let was_recorded =
+                    order.provider.payout(debt, key.as_deref()).is_some_and(|it| it.is_recorded);
                 self.situations.note_of(state, "amount recorded afterwards", was_recorded);
+            }
+            OrderAct::FailRefund { ref debt, ref key } => {
+                let was_recorded =
+                    order.provider.payout(debt, key.as_deref()).is_some_and(|it| it.is_recorded);
+                order.account.is_feed_inexact = true;
+                self.situations.note(
+                    if was_recorded { "recorded refund failed" } else { "refund failed before its record" },
+                    true,
+                );
             }
             OrderAct::ReleaseRefund { .. } => {
                 order.account.has_release = true;
@@ -305,6 +338,9 @@ impl Shop {
         let order = self.order_mut(id);
         if order.stage == Stage::Open && order.open.is_empty() {
             order.stage = if order.collected.is_empty() { Stage::Cancelled } else { Stage::Fulfilled };
+        }
+        if order.stage == Stage::Cancelled || order.account.is_paid {
+            order.account.payments.iter_mut().for_each(|it| it.is_waiting = false);
         }
         // Units that the order no longer wants go back on the shelf.
         order.picked = order.picked.capped_at(order.open);
@@ -333,6 +369,7 @@ impl Shop {
         let has_mistake = self.has_mistake(id);
         let is_agreed = self.is_agreed(id);
         let order = self.order_mut(id);
+        order.is_preorder = false;
         let unreported = booked - std::mem::replace(&mut order.open, granted);
         if order.stage == Stage::Cart || order.stage == Stage::Placed {
             order.account.price = granted.total() * PRICE;
@@ -371,11 +408,12 @@ impl Shop {
         order.open = open;
         order.moved = Units::NONE;
         order.is_edited = true;
-        order.has_new_lines = true;
+        order.is_preorder = false;
+        order.changes += 1;
         order.has_forced_line |= forced.is_some();
     }
 
-    fn hand_over(&mut self, id: u64, units: Units) -> Checked {
+    pub(super) fn hand_over(&mut self, id: u64, units: Units) -> Checked {
         for (index, qty) in units.lines() {
             let shelf = &mut self.shelves[index];
             shelf.sell(qty);
@@ -386,40 +424,10 @@ impl Shop {
             self.order_mut(id).take(index, qty);
         }
         let order = self.order_mut(id);
+        order.changes += 1;
         order.picked = order.picked - units;
         order.collected = order.collected + units;
         order.at_home = order.at_home + units;
-        Ok(())
-    }
-
-    /// A payment buys the goods only if they are still reserved, and have not been replaced since the buyer saw them.
-    fn pay(&mut self, id: u64, tender: Tender) -> Checked {
-        let order = self.orders.get_mut(&id).expect("the order exists");
-        let is_too_late = matches!(order.stage, Stage::Cancelled | Stage::Expired);
-        let is_second = order.account.is_paid && !tender.is_deposit;
-        let is_outdated = order.stage == Stage::Placed
-            && !tender.is_deposit
-            && tender.hold.is_some_and(|it| it != order.hold);
-        let is_surplus = is_too_late || is_second || is_outdated;
-        order.account.pay(tender, is_surplus);
-        self.situations.note("payment after a cancellation", order.stage == Stage::Cancelled);
-        self.situations.note("second payment", is_second);
-        self.situations.note("outdated payment", is_outdated);
-        self.situations.note("deposit", tender.is_deposit && !is_surplus);
-        if is_surplus || tender.is_deposit {
-            return Ok(());
-        }
-        self.situations.note("payment after a commit", order.stage != Stage::Placed);
-        self.situations.note("payment after the last handover", order.stage == Stage::Fulfilled);
-        self.situations.note("cash after a handover", !order.collected.is_empty());
-        if order.stage == Stage::Placed {
-            order.stage = Stage::Open;
-            order.may_expire = false;
-            if order.is_immediate {
-                let units = order.open;
-                return self.hand_over(id, units);
-            }
-        }
         Ok(())
     }
 
@@ -436,6 +444,7 @@ impl Shop {
         }
         self.situations.note("cancellation before the cash", order.state() == "Committed");
         order.is_disputed |= !is_agreed && !order.moved.is_empty();
+        order.changes += 1;
         order.overtaken += (units - order.open).total();
         order.cancelled = order.cancelled + units.capped_at(order.open);
         order.open = order.open - units;
