@@ -62,14 +62,16 @@ settings! {
     /// Origins whose web pages may call this service (CORS), separated by commas, such as https://shop.example; * allows any.
     /// CORS is off if not set
     [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_ORDER_CORS_ORIGINS";
-    /// Seconds allowed for payment, if the order sets no TTL [default: 900]
+    /// Seconds allowed for payment, if the order does not say otherwise. It overrides the cluster's default
+    /// [default: 900]
     [value_name = "SECONDS"] order_ttl_seconds: u64 = "HOLDFAST_ORDER_ORDER_TTL_SECONDS";
-    /// Seconds until a hold without an order expires, if the request sets no TTL [default: 900]
+    /// Seconds until a hold without an order expires, if the request does not say otherwise. It overrides the cluster's default
+    /// [default: 900]
     [value_name = "SECONDS"] hold_ttl_seconds: u64 = "HOLDFAST_ORDER_HOLD_TTL_SECONDS";
-    /// How to handle a payment for an expired order, unless the request specifies it: sell reserves the stock again if it is
-    /// available; refund returns the money [default: sell]
+    /// How to handle a payment or a commit for an expired order, unless the request specifies it: sell reserves the stock again if
+    /// it is available; refund returns the money, or refuses the commit [default: sell]
     [value_name = "POLICY", value_enum] late_payments: LatePayments = "HOLDFAST_ORDER_LATE_PAYMENTS";
-    /// URL that due refunds are posted to, http://… or https://…. Without it they are only listed
+    /// URL that due refunds and voids are posted to, http://… or https://…. Without it they are only listed
     [value_name = "URL"] refund_url: String = "HOLDFAST_ORDER_REFUND_URL";
     /// File containing the CA certificates of the refund receiver [default: those that this machine trusts]
     [value_name = "FILE"] refund_ca: PathBuf = "HOLDFAST_ORDER_REFUND_CA";

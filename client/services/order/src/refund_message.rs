@@ -4,7 +4,8 @@
 //! these three only inside `partOf`. A receiver that knows only whole payments therefore finds nothing to refund in it, whichever of
 //! the three it uses, and cannot return the whole payment for a part.
 //!
-//! A whole payment that is only authorized has `"captured": false`, and its receiver voids it. Any other refund waits for the capture.
+//! A payment that is only authorized has `"captured": false`, and its receiver voids it. That is so if it has bought nothing, or if its
+//! order was cancelled and all of it goes back. Any other refund waits for the capture.
 //!
 //! A refund that spans several payments is one message for each. Only the first lists the cancelled units.
 
@@ -29,6 +30,9 @@ pub struct Due {
     pub refund: Option<RefundId>,
     /// The refund's own key, if its id is not unique enough.
     pub key: Option<String>,
+    /// Whether it is the void of an authorization that had bought its order. Only the provider's `REVOKED` ends that. It is final, so the
+    /// service does not report it for a void that may still lose the race with a capture.
+    pub awaits_revocation: bool,
 }
 
 impl Due {
@@ -96,7 +100,28 @@ pub fn due_refunds(order: &Order) -> Vec<Result<(Due, Value), String>> {
     let due = payment_state_name(PaymentState::RefundDue);
     let payments = order.payments.iter().filter(|payment| payment.status == due);
     let parts = order.refunds.iter().filter(|refund| refund.status == due && refund.captured != Some(false));
-    payments.map(|payment| whole(order, payment)).chain(parts.map(|refund| partial(order, refund))).collect()
+    let voids = order.payments.iter().enumerate().filter(|(_, payment)| is_needless(order, payment));
+    let voids = voids.map(|(position, payment)| {
+        let (due, message) = whole(order, payment)?;
+        let key = Some(format!("{}-void-{position}", order.order_id));
+        Ok((Due { key, awaits_revocation: true, ..due }, message))
+    });
+    let payments = payments.map(|payment| whole(order, payment));
+    payments.chain(voids).chain(parts.map(|refund| partial(order, refund))).collect()
+}
+
+/// Whether nothing of an authorization will be captured, because its order was cancelled and the refunds take all of it.
+fn is_needless(order: &Order, payment: &Payment) -> bool {
+    let is_waiting = |it: &&Refund| it.payment_id == payment.payment_id && it.captured == Some(false);
+    let refunds = order.refunds.iter().filter(is_waiting);
+    let Some(last) = refunds.clone().next_back() else { return false };
+    let stated = refunds.filter_map(|it| it.amount_minor).fold(0, u64::saturating_add);
+    let is_any_waived = !order.cancellations.is_empty()
+        || !order.withdrawn_refunds.is_empty()
+        || order.refunds.iter().any(|it| it.amount_minor == Some(0));
+    order.status == "CANCELLED"
+        && order.held_refunds.is_empty()
+        && (payment.amount_minor == Some(stated) || (last.amount_minor.is_none() && !is_any_waived))
 }
 
 fn whole(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
@@ -105,6 +130,7 @@ fn whole(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
         payment: parse(&payment.payment_id)?,
         refund: None,
         key: payment.idempotency_key.clone(),
+        awaits_revocation: false,
     };
     let mut message = json!({
         "orderId": order.order_id, "paymentId": payment.payment_id, "amountMinor": payment.amount_minor,
@@ -122,6 +148,7 @@ fn partial(order: &Order, refund: &Refund) -> Result<(Due, Value), String> {
         payment: parse(&refund.payment_id)?,
         refund: Some(parse(&refund.refund_id)?),
         key: refund.idempotency_key.clone(),
+        awaits_revocation: false,
     };
     let mut message = json!({
         "refundId": refund.refund_id, "lines": refund.lines,
@@ -195,6 +222,34 @@ mod tests {
         let refunds = json!([{"refundId": "r", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "captured": false}]);
         let [(due, message)] = due_of(&payments, &refunds).try_into().unwrap();
         assert_eq!((due.id(), &message["captured"]), ("p2", &json!(false)));
+    }
+
+    #[test]
+    fn the_authorization_of_a_cancelled_order_is_voided_unless_some_of_it_is_kept() {
+        for (status, amounts, is_voided) in [
+            ("CANCELLED", &[Some(50)][..], true),
+            ("CANCELLED", &[Some(10), Some(40)], true),
+            ("CANCELLED", &[None, None], true),
+            ("CANCELLED", &[Some(45)], false),
+            ("CANCELLED", &[None, Some(20)], false),
+            ("CANCELLED", &[Some(0), None], false),
+            ("CANCELLED", &[], false),
+            ("COMMITTED", &[Some(50)], false),
+        ] {
+            let refund = |amount| json!({"refundId": "r", "paymentId": "p", "status": "REFUND_DUE", "lines": [], "seq": 7, "amountMinor": amount, "captured": false});
+            let order = json!({
+                "orderId": ORDER, "status": status, "holdId": "H", "refundDue": true, "lines": [],
+                "payments": [{"paymentId": "p", "status": "AUTHORIZED", "amountMinor": 50, "captured": false}],
+                "refunds": Vec::from_iter(amounts.iter().copied().map(refund)),
+            });
+            let found = due_refunds(&serde_json::from_value(order).unwrap());
+            assert_eq!(found.len(), usize::from(is_voided), "{status} {amounts:?}");
+            for (due, message) in found.into_iter().map(Result::unwrap) {
+                assert!(due.awaits_revocation);
+                assert_eq!(due.id(), format!("{ORDER}-void-0"));
+                assert_eq!((&message["paymentId"], &message["captured"]), (&json!("p"), &json!(false)));
+            }
+        }
     }
 
     #[test]

@@ -5,10 +5,11 @@
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
 //! refund: delivery is at least once, with an idempotency key that the cluster assigns, spelled in ASCII.
 //!
-//! A chargeback withdraws a refund and a late hand-over holds it, so its order is read again right before each post. A refund that the
-//! receiver has accepted is recorded even if it has left the list since.
+//! A refund can be withdrawn, held or shrunk while it waits, so its order is read again right before each post. A refund that the receiver
+//! has accepted is recorded under the key that it was sent with, even if it has left the list since. One that fails later is due again
+//! under a new key, and so counts as another.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -71,6 +72,8 @@ pub struct Refunds {
     counters: Arc<Counters>,
     failing_count: Arc<AtomicU64>,
     failing: HashMap<Due, RetryState>,
+    /// The voids that the receiver has accepted, and that stay listed until the provider's report arrives.
+    voided: HashSet<Due>,
 }
 
 impl Refunds {
@@ -86,7 +89,15 @@ impl Refunds {
     ) -> Result<Self, String> {
         let RefundSettings { egress, ca, timeout, .. } = &settings;
         let http = WebhookClient::new("refund", egress, ca.as_deref(), *timeout, *timeout)?;
-        Ok(Self { client, http, settings, counters, failing_count, failing: HashMap::new() })
+        Ok(Self {
+            client,
+            http,
+            settings,
+            counters,
+            failing_count,
+            failing: HashMap::new(),
+            voided: HashSet::new(),
+        })
     }
 
     /// Processes refunds until the task is aborted.
@@ -111,7 +122,7 @@ impl Refunds {
     /// then, or `None` if nothing needs a retry.
     async fn scan(&mut self) -> Option<Instant> {
         let (client, http, settings) = (&self.client, &self.http, &self.settings);
-        let (counters, failing) = (&self.counters, &self.failing);
+        let (counters, failing, voided) = (&self.counters, &self.failing, &self.voided);
         let started = Instant::now();
         let is_accepted = |due: &Due| failing.get(due).is_some_and(|state| state.accepted.is_some());
         let accepted: Vec<_> =
@@ -127,6 +138,7 @@ impl Refunds {
                 let mut results = Vec::new();
                 for due in series? {
                     let done = match failing.get(&due) {
+                        _ if voided.contains(&due) => Some(Ok(())),
                         Some(state) if state.next > started => None,
                         Some(RetryState { accepted: Some(paid), .. }) => {
                             Some(settle(client, counters, &due, paid).await)
@@ -162,10 +174,13 @@ impl Refunds {
     /// refund (`is_whole`), also drops the retry state of refunds that are no longer due.
     fn note(&mut self, seen: Vec<(Due, Option<Result<(), Failure>>)>, is_whole: bool) -> Option<Instant> {
         let mut failing = if is_whole { HashMap::new() } else { std::mem::take(&mut self.failing) };
+        if is_whole {
+            self.voided.clear();
+        }
         for (due, done) in seen {
             let before = self.failing.remove(&due).or_else(|| failing.remove(&due));
             match (done, before) {
-                (Some(Ok(())), _) => {}
+                (Some(Ok(())), _) => self.voided.extend(due.awaits_revocation.then_some(due)),
                 (None, before) => failing.extend(before.map(|before| (due, before))),
                 (Some(Err(Failure { reason, retry_after, accepted })), before) => {
                     holdfast_metrics::one(&self.counters.failed_attempts);
@@ -183,7 +198,7 @@ impl Refunds {
             }
         }
         for due @ Due { order, payment, .. } in self.failing.keys() {
-            tracing::warn!(%order, %payment, key = due.id(), "a failing refund is no longer due; if it was withdrawn or held, check that no attempt paid it");
+            tracing::warn!(%order, %payment, key = due.id(), "a failing refund is no longer due; if it was withdrawn, held or shrunk, check that no attempt paid it");
         }
         self.failing = failing;
         self.failing_count.store(self.failing.len() as u64, Ordering::Relaxed);
@@ -247,6 +262,9 @@ async fn finish(
     // Read the whole body, because a truncated response may have come from a proxy rather than the receiver.
     let response = answer.bytes().await.map_err(|error| describe_error(&error))?;
     holdfast_metrics::one(&counters.announced);
+    if due.awaits_revocation {
+        return Ok(());
+    }
     settle(client, counters, due, &due.priced_settlement(&order, &response)).await
 }
 
@@ -354,7 +372,7 @@ mod tests {
 
     fn due(payment: &str) -> Due {
         let order = OrderId::from_uuid(uuid::Uuid::from_u128(7));
-        Due { order, payment: payment.parse().unwrap(), refund: None, key: None }
+        Due { order, payment: payment.parse().unwrap(), refund: None, key: None, awaits_revocation: false }
     }
 
     fn failed() -> Option<Result<(), Failure>> {
@@ -373,6 +391,16 @@ mod tests {
         }
         assert!(refunds.note(vec![(due("p1"), Some(Ok(())))], true).is_none());
         assert!(refunds.failing.is_empty());
+    }
+
+    #[tokio::test]
+    async fn an_accepted_void_is_remembered_while_it_is_listed() {
+        let (mut refunds, void) = (refunds(), Due { awaits_revocation: true, ..due("p1") });
+        assert!(refunds.note(vec![(void.clone(), Some(Ok(()))), (due("p2"), Some(Ok(())))], true).is_none());
+        refunds.note(Vec::new(), false);
+        assert_eq!(refunds.voided, HashSet::from([void]));
+        refunds.note(Vec::new(), true);
+        assert!(refunds.voided.is_empty());
     }
 
     #[tokio::test]

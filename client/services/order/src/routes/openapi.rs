@@ -56,7 +56,7 @@ mod tests {
     fn refund_messages_have_exactly_the_described_members() {
         let order = json!({
             "orderId": "O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5", "status": "PAID", "holdId": "H", "refundDue": true,
-            "lines": [], "payments": [{"paymentId": "p2", "status": "REFUND_DUE"}],
+            "lines": [], "payments": [{"paymentId": "p2", "status": "REFUND_DUE", "captured": false}],
             "refunds": [{
                 "refundId": "r1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "maxAmountMinor": 200,
             }],
