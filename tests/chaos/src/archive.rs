@@ -1,18 +1,15 @@
-//! Configures the cluster to archive ended records (such as released holds) almost at once, counts archive hits, and checks at the end
-//! of the round that every node's archive is complete.
+//! Picks a budget with which the cluster archives ended records (such as released holds) almost at once, counts archive hits, and
+//! checks at the end of the round that every node's archive is complete.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use reqwest::Method;
-use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::round::Plan;
 use crate::web::ApiClient;
-use crate::wire::Request;
 
 /// The values of `recentHistoryBytes`, the memory budget for ended records. A round's seed picks one. The largest is enough for about
 /// a second of the default load.
@@ -33,27 +30,6 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// The budget for a round. Slow disks let too few records end to exceed any but the smallest.
 pub fn recent_history_bytes(plan: &Plan) -> u64 {
     if plan.conditions.is_some() { 0 } else { RECENT_HISTORY_BYTES[(plan.seed % 3) as usize] }
-}
-
-/// Sets a tiny `recentHistoryBytes`, so that ended records move from memory to the archive almost at once.
-///
-/// # Errors
-/// Fails if no node accepts the setting within `time_limit`.
-pub async fn shrink_recent_history(api: &ApiClient, bytes: u64, time_limit: Duration) -> Result<(), String> {
-    let body = Some(json!({"recentHistoryBytes": bytes}));
-    let request = Request { method: Method::PUT, path: "/config".to_owned(), key: None, body };
-    let deadline = Instant::now() + time_limit;
-    loop {
-        let refusal = match api.send_request(0, request.clone(), REQUEST_TIMEOUT).await {
-            Ok(response) if response.status == 200 => return Ok(()),
-            Ok(response) => format!("{} {}", response.status, response.body),
-            Err(_) => "no response".to_owned(),
-        };
-        if Instant::now() > deadline {
-            return Err(format!("cannot set recentHistoryBytes within {time_limit:?}: {refusal}"));
-        }
-        sleep(RETRY_INTERVAL).await;
-    }
 }
 
 /// Waits until every node has fetched and indexed its whole archive.

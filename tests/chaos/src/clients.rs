@@ -30,8 +30,11 @@ const LATE_OPERATIONS: u64 = 24;
 /// How many of a shelf's newest holds, orders and transfers the clients keep acting on.
 const REMEMBERED: usize = 6;
 
-/// The TTL of an extended hold, in seconds. It exceeds every initial TTL.
+/// The TTL of an extended hold, in seconds. It exceeds the initial TTL of every hold that is extended.
 const EXTENDED_SECONDS: u64 = 8;
+
+/// The TTL that stands for no deadline on the nodes of a release.
+const DAY_SECONDS: u64 = 86_400;
 
 /// How many movements back a historical read may go: about as many as the cluster writes while one shelf is active.
 const PAST_RECORDS: u64 = 500;
@@ -83,8 +86,8 @@ struct Shared {
     numbers: AtomicU64,
     /// The highest applied sequence number in any response.
     reached: AtomicU64,
-    /// Whether the nodes are of this build. Those of a release may accept a payment for goods that are gone, which the model rejects.
-    sends_payments: bool,
+    /// Whether the nodes are of this build. Those of a release have other defaults for confirms and payments, and lack `expires`.
+    has_newest_rules: bool,
     stop: AtomicBool,
 }
 
@@ -98,7 +101,7 @@ impl Clients {
     /// Starts the plan's clients, which together send its rate of operations per second, as long as the cluster keeps up.
     #[must_use]
     pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, plan: &Plan) -> Self {
-        let (count, rate, sends_payments) = (plan.clients, plan.rate, plan.nodes_from.is_none());
+        let (count, rate, has_newest_rules) = (plan.clients, plan.rate, plan.nodes_from.is_none());
         let shelves = (count as usize).div_ceil(SHELF_CLIENTS);
         let shelves = (0..shelves).map(|_| Mutex::new(Arc::new(Shelf::used_up()))).collect();
         let (numbers, reached, stop) = (AtomicU64::new(1), AtomicU64::new(0), AtomicBool::new(false));
@@ -110,7 +113,7 @@ impl Clients {
             done: Mutex::default(),
             numbers,
             reached,
-            sends_payments,
+            has_newest_rules,
             stop,
         });
         let pause = Duration::from_secs(1) * count / rate;
@@ -215,10 +218,6 @@ const fn has_id_or_key(op: &Op) -> bool {
     )
 }
 
-fn ttl_seconds() -> Option<u64> {
-    (fastrand::u32(..4) == 0).then(|| fastrand::u64(1..=3))
-}
-
 impl Shared {
     /// Sends one request or batch. If the chosen shelf has reached its operation limit, replaces it instead, unless another client is
     /// doing so. Returns the number of rate-limiter ticks consumed.
@@ -284,6 +283,13 @@ impl Shared {
         self.numbers.fetch_add(1, Ordering::Relaxed)
     }
 
+    fn ttl_seconds(&self) -> Option<u64> {
+        match fastrand::u32(..4) {
+            0 => Some(fastrand::u64(1..=3)),
+            _ => (!self.has_newest_rules).then_some(DAY_SECONDS),
+        }
+    }
+
     fn choose(&self, shelf: &Shelf) -> Op {
         let item = fastrand::usize(..3);
         let chosen = match fastrand::u32(..120) {
@@ -306,9 +312,9 @@ impl Shared {
     }
 
     fn reserve(&self, shelf: &Shelf) -> Op {
-        let (hold, lines, ttl_seconds) = (self.number(), lines(), ttl_seconds());
+        let (hold, lines, ttl_seconds) = (self.number(), lines(), self.ttl_seconds());
         let (is_extended, is_partly_confirmed, is_partly_released) = (false, false, false);
-        let has_ttl = ttl_seconds.is_some();
+        let has_ttl = ttl_seconds.is_some_and(|seconds| seconds < EXTENDED_SECONDS);
         let new = TrackedHold { hold, lines, has_ttl, is_extended, is_partly_confirmed, is_partly_released };
         remember(&shelf.holds, new);
         Op::Reserve { hold, lines, ttl_seconds }
@@ -324,6 +330,7 @@ impl Shared {
         })?;
         let TrackedHold { hold, lines, .. } = known;
         Some(match choice {
+            0..=10 | 17..=21 if !self.has_newest_rules => Op::Release { hold },
             0..=10 => Op::Confirm { hold },
             11..=16 => Op::Release { hold },
             17 => Op::Reacquire { hold },
@@ -343,13 +350,13 @@ impl Shared {
     fn place(&self, shelf: &Shelf) -> Op {
         let order = self.number();
         remember(&shelf.orders, order);
-        Op::Place { order, lines: lines(), ttl_seconds: ttl_seconds() }
+        Op::Place { order, lines: lines(), ttl_seconds: self.ttl_seconds() }
     }
 
     fn on_order(&self, shelf: &Shelf) -> Option<Op> {
         let order = any(&shelf.orders, |_| {})?;
         Some(match fastrand::u32(..12) {
-            0..=4 if self.sends_payments => Op::Pay { order, payment: self.number() },
+            0..=4 if self.has_newest_rules => Op::Pay { order, payment: self.number() },
             5..=7 => Op::Cancel { order },
             _ => Op::ReadOrder { order },
         })

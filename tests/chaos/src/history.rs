@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::conditions::Conditions;
 use crate::deferred::Attempt;
+use crate::deferred::shop::ShopEvent;
 use crate::op::{Op, OpResponse};
 
 pub use agents::{Act, AgentEvent, Balances, FinalRow, FinalStore, TillEvent};
@@ -28,7 +29,7 @@ pub use probes::{
 };
 
 /// The format version. Increment it when a reader of the previous version would misread the file.
-const FORMAT: u32 = 4;
+const FORMAT: u32 = 5;
 
 /// How a call ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,6 +135,8 @@ pub enum Event {
     DeadTransfer(Vec<TransferAttempt>),
     /// An attempt of the deferred workload has ended.
     Deferred(Attempt),
+    /// Something happened in the web shop.
+    Shop(ShopEvent),
     /// Something happened in a store that has an agent.
     Agent(AgentEvent),
     /// A bot's attempt on the launch has ended.

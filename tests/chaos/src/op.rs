@@ -40,7 +40,7 @@ pub enum Op {
         /// The hold's TTL in seconds, or `None` if it never expires.
         ttl_seconds: Option<u64>,
     },
-    /// Confirms a hold.
+    /// Confirms a hold, unless its goods are gone.
     Confirm {
         /// The hold.
         hold: u64,
@@ -171,7 +171,7 @@ pub enum Op {
         /// The number of units.
         qty: u64,
     },
-    /// Places an order, which creates its hold.
+    /// Places an immediate order, as at a till, which creates its hold.
     Place {
         /// The number of the order and of its hold.
         order: u64,
@@ -180,7 +180,7 @@ pub enum Op {
         /// The hold's TTL in seconds, or `None` if it never expires.
         ttl_seconds: Option<u64>,
     },
-    /// Reports a successful payment.
+    /// Reports a successful payment. An expired order first reserves its stock again.
     Pay {
         /// The order.
         order: u64,

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep};
 
@@ -19,7 +19,7 @@ use crate::check::{Coverage, Report, check};
 use crate::clients::Clients;
 use crate::conditions::Conditions;
 use crate::consumer::{Consumer, Transport};
-use crate::deferred::DeferredClients;
+use crate::deferred::{DeferredClients, Workload, shop};
 use crate::faults::{Fault, FaultCounts, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
@@ -75,8 +75,12 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// The nodes of a release get only the requests that mean the same to them.
     fn requires_coverage(&self) -> bool {
-        self.kills.is_none() && self.conditions.is_none() && self.length >= MIN_LENGTH_FOR_COVERAGE
+        self.kills.is_none()
+            && self.nodes_from.is_none()
+            && self.conditions.is_none()
+            && self.length >= MIN_LENGTH_FOR_COVERAGE
     }
 }
 
@@ -151,7 +155,9 @@ async fn prepare(cluster: &TestCluster, plan: &Plan) -> Result<StoreKeys, String
     cluster.await_ready().await.map_err(|why| format!("the new cluster: {why}"))?;
     let api = &cluster.api;
     if plan.kills.is_none() {
-        archive::shrink_recent_history(api, archive::recent_history_bytes(plan), RECOVERY_TIMEOUT).await?;
+        let mut settings = if plan.nodes_from.is_none() { shop::settings() } else { json!({}) };
+        settings["recentHistoryBytes"] = archive::recent_history_bytes(plan).into();
+        api.configure(settings, RECOVERY_TIMEOUT).await?;
     }
     auth::create_store_keys(api, RECOVERY_TIMEOUT).await
 }
@@ -175,7 +181,7 @@ async fn check_round(
     if !missing.is_empty() && plan.requires_coverage() {
         outcome.report.violation("coverage", format_args!("the deferred workload never reached {missing:?}"));
     }
-    if outcome.report.launch_refusals == 0 && plan.nodes_from.is_none() && plan.requires_coverage() {
+    if outcome.report.launch_refusals == 0 && plan.requires_coverage() {
         outcome.report.violation("coverage", "no bot reached the launch's limit");
     }
     for node in 0..MEMBERS {
@@ -209,7 +215,7 @@ async fn run_workload(
     let begun = Instant::now();
     let hits = HitCounter::start(&nemesis.cluster().api);
     let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan);
-    let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys, plan);
+    let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys, Workload::of(plan));
     let injection = match plan.kills {
         Some(count) => {
             let outages = kills::kill_leaders(nemesis.cluster(), history, &probes.progress(), count).await;
@@ -224,7 +230,7 @@ async fn run_workload(
     };
     if recovered.is_ok() && plan.requires_coverage() {
         deferred
-            .run_until(COVERAGE_TIMEOUT, |attempts| Coverage::of_responses(attempts).missing().is_empty())
+            .run_until(COVERAGE_TIMEOUT, |events| Coverage::of_responses(events).missing().is_empty())
             .await;
     }
     let panicked = clients.stop().await + deferred.stop().await;

@@ -338,13 +338,30 @@ impl Shelf {
             Err(refusal) => return refusal,
         };
         match known.ended_by {
-            None => self.settle_part(hold, part, EndedBy::Confirm),
+            None => self.sell(hold, part),
             Some(EndedBy::Expiry) if reacquire => self.reacquire(hold),
             Some(EndedBy::Expiry) => refused("hold_expired"),
             Some(EndedBy::Release) => refused("hold_released"),
             Some(EndedBy::Confirm) if part.is_some() => refused("exceeds_hold"),
             Some(EndedBy::Confirm) => replayed(self.show_hold(hold)),
         }
+    }
+
+    /// Confirms part of an open hold or all of it, unless a till or a count has taken the goods. Other holds do not count, because the
+    /// first buyer to pay gets the goods.
+    fn sell(&mut self, hold: u64, part: Option<Lines>) -> OpResponse {
+        let reserved = self.holds[&hold].reserved();
+        let wanted = part.unwrap_or(reserved);
+        let short = |item: usize| {
+            let row = self.row(item)?;
+            let there = (row.available + signed(row.reserved + row.backorder_limit)).max(0);
+            (there < signed(wanted[item])).then_some(there)
+        };
+        let short = [short(0), short(1), None];
+        if short != [None; 3] && (0..2).all(|item| wanted[item] <= reserved[item]) {
+            return fresh(Reply::Short(short));
+        }
+        self.settle_part(hold, part, EndedBy::Confirm)
     }
 
     fn release(&mut self, hold: u64, part: Option<Lines>) -> OpResponse {

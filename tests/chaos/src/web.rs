@@ -8,11 +8,15 @@ use holdfast_sdk::{Client, Options};
 use reqwest::Method;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tokio::time::{Instant, sleep};
 
 use crate::auth;
 use crate::history::End;
 use crate::op::Op;
 use crate::wire;
+
+/// The pause between two attempts to change the settings.
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A client for all nodes, which also tracks each node's incarnation.
 pub struct ApiClient {
@@ -207,6 +211,31 @@ impl ApiClient {
             outcome_end(op, &outcome, 0)
         };
         ops.iter().zip(&replies).map(end).collect()
+    }
+
+    /// Changes the cluster's settings.
+    ///
+    /// # Errors
+    /// Fails if the cluster does not accept them within `time_limit`.
+    pub async fn configure(&self, settings: Value, time_limit: Duration) -> Result<(), String> {
+        let request = wire::Request {
+            method: Method::PUT,
+            path: "/config".to_owned(),
+            key: None,
+            body: Some(settings),
+        };
+        let deadline = Instant::now() + time_limit;
+        loop {
+            let refusal = match self.send_request(0, request.clone(), self.time_limit).await {
+                Ok(response) if response.status == 200 => return Ok(()),
+                Ok(response) => format!("{} {}", response.status, response.body),
+                Err(_) => "no response".to_owned(),
+            };
+            if Instant::now() > deadline {
+                return Err(format!("cannot change the settings within {time_limit:?}: {refusal}"));
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
     }
 
     /// Sends a GET request, and returns the body if the status is 200.

@@ -105,8 +105,8 @@ pub fn request(shelf: u64, op: &Op) -> Request {
             post("/admin/newSKU".to_owned(), None, body)
         }
         Op::Reserve { hold, lines, ttl_seconds } => {
-            let body = json!({"holdId": hold_id(hold), "lines": lines_body(shelf, lines), "ttlSeconds": ttl_seconds});
-            post("/holds".to_owned(), None, body)
+            let body = json!({"holdId": hold_id(hold), "lines": lines_body(shelf, lines)});
+            post("/holds".to_owned(), None, with_deadline(body, ttl_seconds))
         }
         Op::Confirm { hold } => post(hold_path(hold, "confirm"), None, json!({})),
         Op::Reacquire { hold } => post(hold_path(hold, "confirm"), None, json!({"reacquire": true})),
@@ -155,8 +155,8 @@ pub fn request(shelf: u64, op: &Op) -> Request {
         Op::Place { order, lines, ttl_seconds } => {
             let lines = lines_body(shelf, lines);
             let (order, hold) = (order_id(order), hold_id(order));
-            let body = json!({"orderId": order, "holdId": hold, "lines": lines, "ttlSeconds": ttl_seconds});
-            post("/orders".to_owned(), None, body)
+            let body = json!({"orderId": order, "holdId": hold, "lines": lines, "fulfillment": "IMMEDIATE"});
+            post("/orders".to_owned(), None, with_deadline(body, ttl_seconds))
         }
         Op::Pay { order, payment } => {
             let body = json!({"paymentId": format!("p{payment}"), "outcome": "SUCCEEDED"});
@@ -173,11 +173,21 @@ pub fn request(shelf: u64, op: &Op) -> Request {
     }
 }
 
+/// Overrides the cluster's default deadline, which a round shortens for the web shop.
+fn with_deadline(mut body: Value, ttl_seconds: Option<u64>) -> Value {
+    match ttl_seconds {
+        Some(seconds) => body["ttlSeconds"] = seconds.into(),
+        None => body["expires"] = false.into(),
+    }
+    body
+}
+
 fn event_body(event: u64) -> Value {
     json!({"eventId": format!("E-{event}"), "occurredAt": OCCURRED_AT, "reference": event.to_string()})
 }
 
-fn event_of(event: u64, qty: u64) -> Value {
+/// The body of a sale or a receipt.
+pub(crate) fn event_of(event: u64, qty: u64) -> Value {
     let mut body = event_body(event);
     body["qty"] = qty.into();
     body

@@ -40,6 +40,7 @@ pub fn check(events: &[Event], report: &mut Report) {
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
             | Event::Deferred(_)
+            | Event::Shop(_)
             | Event::Launch(_)
             | Event::Agent(_) => {}
         }

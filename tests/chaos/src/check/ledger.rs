@@ -179,7 +179,7 @@ impl<'a> RequestIndex<'a> {
 
     /// The number of records that the first operation in `records` produced.
     fn group_length(&self, records: &[Value], effects: &Effects) -> usize {
-        let (first, length) = (&records[0], action_length(records));
+        let (first, mut length) = (&records[0], action_length(records));
         let rest = &records[length..];
         // An immediate transfer also writes its `TRANSFER_IN` record.
         if first["kind"] == "TRANSFER_OUT" {
@@ -189,12 +189,12 @@ impl<'a> RequestIndex<'a> {
             return length + usize::from(is_at_once && !rest.is_empty());
         }
         // Reacquiring an expired hold reserves and confirms it in one operation.
-        if first["kind"] == "RESERVED" && effects.knows_hold(first) {
-            return length + if rest.is_empty() { 0 } else { action_length(rest) };
+        if first["kind"] == "RESERVED" && effects.knows_hold(first) && !rest.is_empty() {
+            length += action_length(rest);
         }
         // An order's event follows its movements.
         let is_orders = first["orderId"].is_string() && first["itemId"].is_string();
-        length + usize::from(is_orders && !rest.is_empty())
+        length + usize::from(is_orders && length < records.len())
     }
 
     /// The first candidate operation on a target that satisfies `fits` and has not been applied yet.
@@ -236,9 +236,11 @@ impl<'a> RequestIndex<'a> {
     fn op_of_order(&self, order: u64, first: &Value, last: &Value) -> Result<Op, String> {
         let payment = || last["paymentId"].as_str()?.strip_prefix('p')?.parse().ok();
         Ok(match first["kind"].as_str().unwrap_or_default() {
-            "RESERVED" => self.requested(order)?.clone(),
+            "RESERVED" if last["kind"] == "ORDER_PLACED" => self.requested(order)?.clone(),
             "EXPIRED" => Op::Expire { hold: order },
-            "CONFIRMED" | "ORDER_REFUND_DUE" => Op::Pay { order, payment: payment().ok_or("no payment")? },
+            "RESERVED" | "CONFIRMED" | "ORDER_REFUND_DUE" => {
+                Op::Pay { order, payment: payment().ok_or("no payment")? }
+            }
             // Cancelling an expired order releases no stock, so its first record is `ORDER_CANCELLED`.
             "RELEASED" | "ORDER_CANCELLED" => Op::Cancel { order },
             _ => return Err("unexpected record kind".to_owned()),

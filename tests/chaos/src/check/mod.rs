@@ -260,6 +260,7 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
             | Event::Deferred(_)
+            | Event::Shop(_)
             | Event::Launch(_)
             | Event::Agent(_) => {}
         }

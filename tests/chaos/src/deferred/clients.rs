@@ -6,11 +6,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::request::{lines_of, on_row, store_of};
-use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, wire};
+use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, shop, wire};
 use crate::auth::StoreKeys;
 use crate::history::{Event, History};
 use crate::round::Plan;
@@ -20,11 +21,14 @@ use crate::wire::order_id;
 /// Enough clients that some make progress while others wait for a node that hangs.
 const CLIENTS: usize = 16;
 
-/// The number of clients in a round with slow disks, which need not reach every coverage case.
-const CLIENTS_ON_SLOW_DISKS: usize = 2;
+/// The concurrent buyers in the web shop, who complete about a hundred purchases in a round.
+const BUYERS: usize = 8;
+
+/// A round with slow disks has this many times fewer of both, because it need not reach every coverage case.
+const SLOW_DISK_DIVISOR: usize = 8;
 
 /// The pause before each step of a client. It keeps this workload at a few hundred requests a second.
-const STEP_INTERVAL: Duration = Duration::from_millis(100);
+pub(super) const STEP_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The timeout of an attempt. It is longer than a node may work on a request.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(2500);
@@ -42,7 +46,28 @@ const ORDERS_PER_GROUP: usize = 4;
 const MAX_STEPS: usize = 3;
 
 /// The price of every unit, in minor units.
-const UNIT_PRICE: u64 = 1000;
+pub const UNIT_PRICE: u64 = 1000;
+
+/// The clients to run.
+#[derive(Debug, Clone, Copy)]
+pub struct Workload {
+    /// The number of clients whose requests the sequential model predicts.
+    pub clients: usize,
+    /// The number of concurrent buyers in the web shop.
+    pub buyers: usize,
+    /// Whether the nodes are of this build. Those of a release have other defaults, and may refuse the hand-over of a cancelled order
+    /// or sell goods that are gone.
+    pub has_newest_rules: bool,
+}
+
+impl Workload {
+    pub(crate) const fn of(plan: &Plan) -> Self {
+        let divisor = if plan.conditions.is_some() { SLOW_DISK_DIVISOR } else { 1 };
+        let has_newest_rules = plan.nodes_from.is_none();
+        let buyers = if has_newest_rules { BUYERS / divisor } else { 0 };
+        Self { clients: CLIENTS / divisor, buyers, has_newest_rules }
+    }
+}
 
 /// The running clients.
 pub struct DeferredClients {
@@ -50,43 +75,45 @@ pub struct DeferredClients {
     tasks: JoinSet<()>,
 }
 
-struct Shared {
-    api: Arc<ApiClient>,
-    history: Arc<History>,
+pub(super) struct Shared {
+    pub api: Arc<ApiClient>,
+    pub history: Arc<History>,
     keys: StoreKeys,
-    /// Whether the nodes are of this build. Those of a release may refuse the hand-over of a cancelled order, or sell goods that are gone.
     has_newest_rules: bool,
-    attempts: Mutex<Vec<Attempt>>,
+    /// What this workload has added to the history.
+    events: Mutex<Vec<Event>>,
     next_id: AtomicU64,
     stop: AtomicBool,
 }
 
 impl DeferredClients {
+    /// Starts the clients, which run until they are stopped.
     #[must_use]
-    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys, plan: &Plan) -> Self {
-        let count = if plan.conditions.is_some() { CLIENTS_ON_SLOW_DISKS } else { CLIENTS };
+    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys, workload: Workload) -> Self {
         let (next_id, stop) = (AtomicU64::new(FIRST_ID), AtomicBool::new(false));
         let shared = Arc::new(Shared {
             api: api.clone(),
             history: history.clone(),
             keys,
-            has_newest_rules: plan.nodes_from.is_none(),
-            attempts: Mutex::default(),
+            has_newest_rules: workload.has_newest_rules,
+            events: Mutex::default(),
             next_id,
             stop,
         });
         let mut tasks = JoinSet::new();
-        for _ in 0..count {
+        for _ in 0..workload.clients {
             tasks.spawn(Client { shared: shared.clone(), group: 0, sent: Vec::new() }.run());
+        }
+        for _ in 0..workload.buyers {
+            tasks.spawn(shop::run(shared.clone()));
         }
         Self { shared, tasks }
     }
 
-    /// Waits until the attempts so far satisfy `is_enough`, or until `time_limit` has passed.
-    pub async fn run_until(&self, time_limit: Duration, is_enough: impl Fn(&[Attempt]) -> bool) {
+    /// Waits until the workload's events so far satisfy `is_enough`, or until `time_limit` has passed.
+    pub async fn run_until(&self, time_limit: Duration, is_enough: impl Fn(&[Event]) -> bool) {
         let deadline = Instant::now() + time_limit;
-        while !is_enough(&self.shared.attempts.lock().expect("no client panicked"))
-            && Instant::now() < deadline
+        while !is_enough(&self.shared.events.lock().expect("no client panicked")) && Instant::now() < deadline
         {
             sleep(STEP_INTERVAL * 5).await;
         }
@@ -104,8 +131,17 @@ impl DeferredClients {
 }
 
 impl Shared {
-    fn is_stopped(&self) -> bool {
+    pub fn is_stopped(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
+    }
+
+    pub fn new_id(&self) -> u64 {
+        self.next_id.fetch_add(1, Ordering::Relaxed)
+    }
+
+    pub fn record(&self, event: Event) {
+        self.history.write(&event);
+        self.events.lock().expect("no client panicked").push(event);
     }
 
     /// Retries a request until its outcome is known, and sometimes once more after that. Returns whether it was acknowledged.
@@ -133,30 +169,36 @@ impl Shared {
             Caller::HeadOffice => None,
             Caller::Store(store) => Some(self.keys[store].as_str()),
         };
+        let started = self.history.now();
+        let (response, _) = self.exchange(secret, node, wire::encode(&request, self.has_newest_rules)).await;
+        let ended = self.history.now();
+        self.record(Event::Deferred(Attempt { request, node, started, ended, response: response.clone() }));
+        response
+    }
+
+    /// Sends one HTTP request, and returns the response with its body.
+    pub async fn exchange(
+        &self,
+        secret: Option<&str>,
+        node: usize,
+        request: crate::wire::Request,
+    ) -> (Response, Value) {
         let timeout = if one_in(ATTEMPTS_PER_ABANDONED) {
             Duration::from_millis(fastrand::u64(1..=10))
         } else {
             REQUEST_TIMEOUT
         };
-        let started = self.history.now();
-        let response = match self.api.send_as(secret, node, wire::encode(&request), timeout).await {
-            Ok(response) => wire::decode(response.status, response.repeated, &response.body),
-            Err(NoResponse::NotSent) => Response::Rejected("not sent".to_owned()),
-            Err(NoResponse::Sent) => Response::Unknown,
-        };
-        let attempt =
-            Attempt { request, node, started, ended: self.history.now(), response: response.clone() };
-        self.attempts.lock().expect("no client panicked").push(attempt.clone());
-        self.history.write(&Event::Deferred(attempt));
-        response
+        match self.api.send_as(secret, node, request, timeout).await {
+            Ok(response) => (wire::decode(response.status, response.repeated, &response.body), response.body),
+            Err(NoResponse::NotSent) => (Response::Rejected("not sent".to_owned()), Value::Null),
+            Err(NoResponse::Sent) => (Response::Unknown, Value::Null),
+        }
     }
 
-    /// Reads the units of an order that are neither fulfilled nor cancelled. The result only guides the next step, and is not checked.
-    async fn open_units(&self, order: u64) -> Option<Units> {
+    /// Reads an order from any node. The result only guides the next step, and is not checked.
+    pub async fn read_order(&self, order: &str) -> Option<Value> {
         let node = fastrand::usize(..self.api.count());
-        wire::open_units(
-            &self.api.get(node, &format!("/orders/{}", order_id(order)), STEP_INTERVAL * 5).await?,
-        )
+        self.api.get(node, &format!("/orders/{order}"), STEP_INTERVAL * 5).await
     }
 }
 
@@ -203,8 +245,7 @@ impl Client {
     }
 
     fn request(&mut self, caller: Caller, action: Action) -> Request {
-        let id = self.shared.next_id.fetch_add(1, Ordering::Relaxed);
-        let request = Request { id, group: self.group, caller, action };
+        let request = Request { id: self.shared.new_id(), group: self.group, caller, action };
         self.sent.push(request);
         request
     }
@@ -242,7 +283,8 @@ impl Client {
         }
         self.step(&requests).await;
         for _ in 0..MAX_STEPS {
-            open = self.shared.open_units(order).await.unwrap_or(open);
+            let body = self.shared.read_order(&order_id(order)).await;
+            open = body.as_ref().and_then(wire::open_units).unwrap_or(open);
             let Some((row, _)) = fastrand::choice(lines_of(open).collect::<Vec<_>>()) else { return };
             match fastrand::u32(..11) {
                 0..=2 => self.race_move(order, open, store_of(row)).await,
@@ -358,7 +400,7 @@ impl Client {
     }
 }
 
-fn one_in(times: u32) -> bool {
+pub(super) fn one_in(times: u32) -> bool {
     fastrand::u32(..times) == 0
 }
 

@@ -59,6 +59,8 @@ struct Order {
     fulfilled: Units,
     /// The amount of the accepted payment.
     paid: Option<u64>,
+    /// The ID of the accepted payment.
+    payment: u64,
     refunds: Vec<Refund>,
     /// The cancelled units that had already left.
     left: Units,
@@ -293,7 +295,7 @@ impl Group {
         let has_goods = lines_of(order.open)
             .all(|(row, qty)| self.rows[row].available() + self.rows[row].unpaid >= qty.cast_signed());
         let (mut records, kind) = if order.status() == "PLACED" && (has_goods || accepts_short) {
-            order.paid = Some(amount);
+            (order.paid, order.payment) = (Some(amount), request.id);
             (self.commit(request, order), "ORDER_PAID")
         } else {
             (Vec::new(), "ORDER_REFUND_DUE")
@@ -396,6 +398,7 @@ impl Group {
             let amount = order.refund_amount(terms)?;
             order.refunds.push(Refund { amount, units, is_held: false });
             let mut refund = with(event(order, "ORDER_LINES_CANCELLED"), "amountMinor", amount);
+            refund["paymentId"] = order.payment.to_string().into();
             if terms != RefundTerms::Unstated {
                 refund["refundId"] = request.id.to_string().into();
             }

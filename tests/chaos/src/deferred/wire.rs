@@ -10,7 +10,10 @@ use crate::wire::{self, LEDGER_DAMAGED, hold_id, order_id};
 /// The `occurredAt` of a fulfillment that has one. This workload sends no stock counts, so any past time has the same effect.
 pub(super) const OCCURRED_AT: &str = "2020-01-01T00:00:00.000Z";
 
-const CURRENCY: &str = "EUR";
+pub(super) const CURRENCY: &str = "EUR";
+
+/// The store that has the web shop's rows.
+pub(super) const SHOP_STORE: &str = "web";
 
 /// The ID of a row's item.
 pub(super) fn item_id(group: u64, row: usize) -> String {
@@ -29,8 +32,19 @@ pub fn row_of(line: &Value) -> Option<(u64, usize)> {
 /// Whether a ledger record belongs to this workload.
 #[must_use]
 pub fn owns(record: &Value) -> bool {
+    is_from_shop(record) || is_modelled(record)
+}
+
+/// Whether the sequential model must predict a ledger record.
+#[must_use]
+pub fn is_modelled(record: &Value) -> bool {
     let order = record["orderId"].as_str().and_then(wire::number);
-    row_of(record).is_some() || order.is_some_and(|order| order >= FIRST_ID)
+    row_of(record).is_some() || (order.is_some_and(|order| order >= FIRST_ID) && !is_from_shop(record))
+}
+
+/// Whether a ledger record or a line belongs to the web shop.
+fn is_from_shop(record: &Value) -> bool {
+    record["storeId"] == SHOP_STORE || record["storeIds"][0] == SHOP_STORE
 }
 
 /// Returns the ID of the request whose last ledger record is `record`.
@@ -51,7 +65,7 @@ pub fn request_id(record: &Value) -> Option<u64> {
 /// The HTTP request for one attempt. Its lines are in random order, which must not matter for a retry. An idempotency key covers the
 /// exact request, so a request with one keeps its order.
 #[must_use]
-pub fn encode(request: &Request) -> wire::Request {
+pub fn encode(request: &Request, has_newest_rules: bool) -> wire::Request {
     let Request { id, group, action, .. } = *request;
     let has_key = matches!(
         action,
@@ -77,7 +91,13 @@ pub fn encode(request: &Request) -> wire::Request {
         ),
         Action::Place { lines } => {
             let (order, hold, lines) = (order_id(id), hold_id(id), encode_lines(lines));
-            let body = json!({"orderId": order, "holdId": hold, "lines": lines, "fulfillment": "DEFERRED"});
+            let mut body = json!({"orderId": order, "holdId": hold, "lines": lines});
+            // The model has no deadlines, which is the default only on the nodes of a release.
+            if has_newest_rules {
+                body["expires"] = false.into();
+            } else {
+                body["fulfillment"] = "DEFERRED".into();
+            }
             ("/orders".to_owned(), body)
         }
         Action::Pay { order, amount, accepts_short } => {
@@ -137,10 +157,12 @@ pub fn decode(status: u16, replayed: bool, body: &Value) -> Response {
     }
 }
 
-/// Parses the open units of an order or a stock block from a response body. The response for a stock row has none.
+/// Parses the open units of an order or a stock block from a response body. The response for a stock row has none, and the web
+/// shop's units are not modelled.
 pub(super) fn open_units(body: &Value) -> Option<Units> {
     let mut open = Units::default();
-    for line in body.as_object()?.get("lines").and_then(Value::as_array).into_iter().flatten() {
+    let lines = body.as_object()?.get("lines").and_then(Value::as_array).into_iter().flatten();
+    for line in lines.filter(|line| !is_from_shop(line)) {
         open[row_of(line)?.1] = line["reserved"].as_u64()?;
     }
     Some(open)

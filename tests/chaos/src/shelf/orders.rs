@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{EndedBy, Shelf, fresh, refused, replayed, signed};
+use super::{EndedBy, Shelf, fresh, refused, replayed};
 use crate::op::{Lines, OpResponse, OrderStatus, OrderView, PaymentStatus, Reply};
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -24,21 +24,19 @@ impl Shelf {
     }
 
     pub(super) fn pay(&mut self, order: u64, payment: u64) -> OpResponse {
-        let Some(known) = self.orders.get_mut(&order) else { return refused("unknown_order") };
+        let Some(known) = self.orders.get(&order) else { return refused("unknown_order") };
         if known.payments.contains_key(&payment) {
             return replayed(self.show_order(order));
         }
-        // Other holds do not count, because the first buyer to pay gets the goods.
-        let has_goods = self.holds[&order].reserved().into_iter().zip(self.rows.iter()).all(|(qty, row)| {
-            qty == 0
-                || row.as_ref().is_some_and(|row| {
-                    row.available + signed(row.reserved + row.backorder_limit) >= signed(qty)
-                })
-        });
-        if known.status == OrderStatus::Placed && has_goods {
+        let sale = match known.status {
+            OrderStatus::Placed => Some(self.sell(order, None)),
+            OrderStatus::Expired => Some(self.reacquire(order)),
+            OrderStatus::Paid | OrderStatus::Cancelled => None,
+        };
+        let known = self.orders.get_mut(&order).expect("the order exists");
+        if let Some(OpResponse { reply: Reply::Hold(_), .. }) = sale {
             known.status = OrderStatus::Paid;
             known.payments.insert(payment, PaymentStatus::Accepted);
-            self.settle_part(order, None, EndedBy::Confirm);
         } else {
             known.payments.insert(payment, PaymentStatus::RefundDue);
         }

@@ -43,7 +43,7 @@ impl Chain {
             return;
         }
         self.orders.insert(order, OpenOrder { lines: BTreeMap::new(), home, parcels: 0 });
-        let mut body = NewOrder::of_lines(lines).deferred();
+        let mut body = NewOrder::of_lines(lines);
         (body.order_id, body.reroute_group_id) = (Some(order), self.policy.reroutes.then_some(group));
         self.centre.apply(body.into_command().expect("the order is valid"));
         self.centre.apply(CommitOrder::new().into_command(order));

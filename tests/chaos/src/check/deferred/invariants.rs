@@ -1,21 +1,28 @@
 //! Invariants of the ledger alone, checked without the history or the sequential model.
 //!
-//! Committed and blocked balances add up, no undated fulfillment takes blocked units, no write-off goes below zero, a scoped key
-//! moves stock only in its store, and refunds stay within the payment.
+//! Committed and blocked balances add up, no undated fulfillment takes blocked units, no write-off goes below zero, and a scoped
+//! key moves stock only in its store.
 
 use std::collections::{HashMap, HashSet};
 
 use serde_json::Value;
 
 use super::Report;
-use crate::deferred::{Caller, STORES, wire};
+use crate::deferred::{Caller, STORES};
 
-pub fn check(ledger: &[Value], report: &mut Report) {
+/// Checks the workload's `records`, and the scope of its API keys in the whole `ledger`.
+pub fn check(ledger: &[Value], records: &[&Value], report: &mut Report) {
     check_scope(ledger, report);
-    let records: Vec<&Value> = ledger.iter().filter(|record| wire::owns(record)).collect();
-    check_balances(&records, report);
-    check_shelf(&records, report);
-    check_refunds(&records, report);
+    check_balances(records, report);
+    check_shelf(records, report);
+}
+
+/// A store and an item.
+pub(super) type Row<'a> = (&'a str, &'a str);
+
+/// The row of a movement, or `None` for an order's event.
+pub(super) fn row_of(record: &Value) -> Option<Row<'_>> {
+    record["storeId"].as_str().zip(record["itemId"].as_str())
 }
 
 /// A numeric field. The ledger omits some that are 0.
@@ -38,19 +45,21 @@ fn check_scope(ledger: &[Value], report: &mut Report) {
 /// Checks that each movement changes its row's committed and blocked stock by the movement's quantity, and that the reserved balance
 /// includes both.
 fn check_balances(records: &[&Value], report: &mut Report) {
-    let mut balances: HashMap<(u64, usize), (i64, i64)> = HashMap::new();
+    let mut balances: HashMap<Row<'_>, (i64, i64)> = HashMap::new();
     let mut committed_holds = HashSet::new();
     for record in records {
-        let Some(row) = wire::row_of(record) else { continue };
+        let Some(row) = row_of(record) else { continue };
         let (qty, hold) = (number(record, "qty"), record["holdId"].as_str());
         let stated = (number(record, "committed"), number(record, "blocked"));
         let (mut committed, mut blocked) = balances.insert(row, stated).unwrap_or_default();
         match record["kind"].as_str().unwrap_or_default() {
             "COMMITTED" => {
-                committed_holds.insert(hold);
+                committed_holds.insert((hold, row));
                 committed += qty;
             }
-            "CONFIRMED" | "RELEASED" if committed_holds.contains(&hold) => committed -= qty,
+            // A revoked payment releases its committed units and reserves them again.
+            "RESERVED" => drop(committed_holds.remove(&(hold, row))),
+            "CONFIRMED" | "RELEASED" if committed_holds.contains(&(hold, row)) => committed -= qty,
             "BLOCKED" => blocked += qty,
             "RELEASED" | "WRITTEN_OFF" if record["orderId"].is_null() => blocked -= qty,
             _ => {}
@@ -73,33 +82,6 @@ fn check_shelf(records: &[&Value], report: &mut Report) {
         }
         if record["kind"] == "WRITTEN_OFF" && on_hand < 0 {
             report.violation("below zero", format_args!("a write-off took more than was on hand: {record}"));
-        }
-    }
-}
-
-/// Checks that an order's refunds do not exceed its payment. A refund without an amount is priced outside the cluster, up to the
-/// rest of the payment. It therefore needs a rest, and no refund with an amount may follow it.
-fn check_refunds(records: &[&Value], report: &mut Report) {
-    #[derive(Default)]
-    struct Money {
-        paid: i64,
-        refunded: i64,
-        has_unpriced_refund: bool,
-    }
-    let mut orders: HashMap<Option<&str>, Money> = HashMap::new();
-    for record in records {
-        let money = orders.entry(record["orderId"].as_str()).or_default();
-        if record["kind"] == "ORDER_PAID" {
-            money.paid = number(record, "amountMinor");
-        } else if record["kind"] == "ORDER_LINES_CANCELLED" {
-            money.refunded += number(record, "amountMinor");
-            money.has_unpriced_refund |= record["amountMinor"].is_null();
-            let Money { paid, refunded, has_unpriced_refund } = *money;
-            let takes_the_rest = refunded == paid || number(record, "amountMinor") > 0;
-            if refunded > paid || (has_unpriced_refund && takes_the_rest) {
-                let more = if has_unpriced_refund { " and a refund without an amount" } else { "" };
-                report.violation("refund", format_args!("{refunded}{more} on a payment of {paid}: {record}"));
-            }
         }
     }
 }

@@ -32,7 +32,7 @@ pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> 
     let empty = || Timeline { applied: Vec::new(), states: vec![Group::default()], has_diverged: false };
     let mut timelines: Timelines =
         attempts.values().map(|retries| (retries[0].request.group, empty())).collect();
-    for records in ledger.chunk_by(same_request).filter(|records| wire::owns(&records[0])) {
+    for records in ledger.chunk_by(same_request).filter(|records| wire::is_modelled(&records[0])) {
         let last = &records[records.len() - 1];
         let Some(retries) = wire::request_id(last).and_then(|id| attempts.get(&id)) else {
             report.violation("phantom write", format_args!("no request accounts for {last}"));
@@ -69,7 +69,7 @@ pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> 
 /// event, or two events if it cancels a paid order. The event of a late hand-over follows its sales and the refunds that it holds.
 fn same_request(record: &Value, next: &Value) -> bool {
     if record["kind"] == "SOLD" || record["kind"] == "ORDER_REFUND_WITHDRAWN" {
-        return wire::owns(record);
+        return wire::is_modelled(record);
     }
     let precedes_refund = record["kind"] == "ORDER_CANCELLED" && next["kind"] == "ORDER_LINES_CANCELLED";
     record["orderId"].is_string()

@@ -168,7 +168,7 @@ fn a_correct_history_passes_and_reports_its_coverage() {
 
     scenario.assert_passes();
     let coverage = scenario.report().deferred;
-    assert_eq!(coverage.missing(), Vec::<&str>::new());
+    assert!(coverage.missing().iter().all(|case| case.starts_with("shop ")), "{coverage}");
     assert_eq!((coverage.times("place"), coverage.times("fulfil lines")), (4, 1));
 }
 

@@ -5,6 +5,7 @@ mod conditions;
 mod deferred;
 mod launch;
 mod probes;
+mod shop;
 mod story;
 
 use holdfast_chaos::history::{End, Event};
@@ -285,18 +286,48 @@ fn a_hold_that_expires_early_is_detected() {
     in_time.passes();
 }
 
+/// An order of 2 of the 10 units has expired.
+fn expired_order() -> HistoryBuilder {
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(Op::Place { order: 1, lines: [2, 0], ttl_seconds: Some(1) });
+    history.at += 1000 * MS;
+    history.apply(&Op::Expire { hold: 1 });
+    history.ledger[4]["orderId"] = wire::order_id(1).into();
+    history.ledger.push(json!({"seq": 6, "kind": "ORDER_EXPIRED", "orderId": wire::order_id(1)}));
+    history
+}
+
+#[test]
+fn a_late_payment_buys_an_expired_order_only_if_its_stock_is_free() {
+    let pay = Op::Pay { order: 1, payment: 2 };
+    let mut history = expired_order();
+    let call = history.serve(pay.clone());
+    let paid = history.response(call).0.clone();
+    assert!(matches!(&paid.reply, Reply::Order(order) if order.status == OrderStatus::Paid), "{paid:?}");
+    history.passes();
+
+    let mut history = expired_order();
+    history.serve(reserve(3, 9));
+    history.add(pay, End::Responded { response: paid, applied_seq: 7 });
+    history.assert_violates(&["lost", "not linearizable"]);
+}
+
+#[test]
+fn a_hold_must_not_be_confirmed_after_a_till_has_sold_its_goods() {
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(reserve(1, 2));
+    let confirmed = history.shelf.clone().apply(&Op::Confirm { hold: 1 });
+    history.serve(Op::Sale { event: 2, item: 0, qty: 9 });
+    let call = history.serve(Op::Confirm { hold: 1 });
+    assert_eq!(history.response(call).0.reply, Reply::Short([Some(1), None, None]));
+    history.passes();
+    *history.response(call).0 = confirmed;
+    history.assert_violates(&["not linearizable"]);
+}
+
 #[test]
 fn cancelling_an_expired_order_must_be_recorded() {
-    let expired = || {
-        let mut history = HistoryBuilder::with_rows();
-        history.serve(Op::Place { order: 1, lines: [2, 0], ttl_seconds: Some(1) });
-        history.at += 1000 * MS;
-        history.apply(&Op::Expire { hold: 1 });
-        history.ledger[4]["orderId"] = wire::order_id(1).into();
-        history.ledger.push(json!({"seq": 6, "kind": "ORDER_EXPIRED", "orderId": wire::order_id(1)}));
-        history
-    };
-    let mut history = expired();
+    let mut history = expired_order();
     let cancel = history.serve(Op::Cancel { order: 1 });
     let reply = &history.response(cancel).0.reply;
     assert!(matches!(reply, Reply::Order(order) if order.status == OrderStatus::Cancelled), "{reply:?}");
@@ -305,7 +336,7 @@ fn cancelling_an_expired_order_must_be_recorded() {
     history.passes();
 
     // A cancellation that succeeds must not leave the order expired.
-    let mut history = expired();
+    let mut history = expired_order();
     let response = OpResponse { repeated: true, ..history.apply(&Op::ReadOrder { order: 1 }) };
     history.add(Op::Cancel { order: 1 }, End::Responded { response, applied_seq: 6 });
     history.assert_violates(&["not linearizable"]);

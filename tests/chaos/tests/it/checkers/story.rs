@@ -57,7 +57,7 @@ impl HistoryBuilder {
         if let Op::Send { back: true, .. } = op {
             changed.reverse();
         }
-        if let Op::Reacquire { .. } = op
+        if let Op::Reacquire { .. } | Op::Pay { .. } = op
             && changed.iter().any(|&item| self.version(item) > before[item].version + 1)
         {
             // A reacquired hold is reserved again before it is confirmed.
