@@ -62,7 +62,7 @@ struct Run {
     /// With --kills, run the nodes on FUSE disks whose every fsync takes this many milliseconds
     #[arg(long, value_name = "MS", requires = "kills", value_parser = clap::value_parser!(u64).range(..=MAX_FSYNC_MS))]
     fsync_ms: Option<u64>,
-    /// Run the holdfast-node in this directory, such as that of a release. The other programs are those of this build
+    /// Run the holdfast-node and holdfast-order in this directory, such as those of a release. The other programs are those of this build
     #[arg(long, value_name = "DIR", value_parser = node_directory)]
     nodes_from: Option<PathBuf>,
     /// Seed of the fault schedule; each round adds 1
@@ -112,7 +112,8 @@ impl Run {
 
 fn node_directory(text: &str) -> Result<PathBuf, &'static str> {
     let dir = PathBuf::from(text);
-    if dir.join("holdfast-node").is_file() { Ok(dir) } else { Err("it has no holdfast-node") }
+    let is_complete = ["holdfast-node", "holdfast-order"].iter().all(|program| dir.join(program).is_file());
+    if is_complete { Ok(dir) } else { Err("it needs a holdfast-node and a holdfast-order") }
 }
 
 /// On slower disks the workload's requests would time out even with a leader.

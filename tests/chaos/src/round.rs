@@ -60,7 +60,7 @@ pub struct Plan {
     pub environment: Environment,
     /// The disk latency, link latency and clock error that last for the whole round.
     pub conditions: Option<Conditions>,
-    /// The directory of `holdfast-node`, if not that of this build.
+    /// The directory of `holdfast-node` and `holdfast-order`, if not that of this build.
     pub nodes_from: Option<PathBuf>,
     /// The minimum time for which faults are injected.
     pub length: Duration,
@@ -118,9 +118,9 @@ pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<
     let history = Arc::new(history);
     let api = cluster.api.clone();
     let started = match prepare(&cluster, plan).await {
-        Ok(keys) => {
-            Probes::start(&cluster, &history, dir, RECOVERY_TIMEOUT).await.map(|probes| (probes, keys))
-        }
+        Ok(keys) => Probes::start(&cluster, &history, dir, setup.nodes_from, RECOVERY_TIMEOUT)
+            .await
+            .map(|probes| (probes, keys)),
         Err(why) => Err(why),
     };
     let (probes, keys) = match started {

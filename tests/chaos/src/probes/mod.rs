@@ -47,6 +47,7 @@ impl Probes {
         cluster: &TestCluster,
         history: &Arc<History>,
         dir: &Path,
+        nodes_from: Option<&Path>,
         time_limit: Duration,
     ) -> Result<Self, String> {
         let create = Op::Create { item: HOME, opening: OPENING };
@@ -60,6 +61,10 @@ impl Probes {
             (OrderService::prepare_for(nodes, &flags), SyncService::prepare_for(nodes, &flags));
         order.dir = dir.join("order");
         sync.dir = dir.join("sync");
+        // The order service sends fields that older nodes refuse.
+        if let Some(bin) = nodes_from {
+            order.run_from(bin);
+        }
         order.run();
         sync.run();
 

@@ -119,11 +119,15 @@ impl Purchase<'_> {
     fn act(&mut self, order: &Order) -> Option<Step> {
         let (open, id) = (order.lines[0].reserved, self.shared.new_id());
         let payment = self.provider.payments.len() - 1;
-        let is_half_done = self.handed_over > 0 && open > 0;
+        // Without this bias, few revocations would find an order of which some units have left, and few hand-overs would follow.
+        if order.withheld && one_in(2) {
+            return self.hand_over(1);
+        }
+        if self.handed_over > 0 && open > 0 && one_in(4) {
+            self.waived += self.provider.revoke(payment);
+            return None;
+        }
         match fastrand::u32(..20) {
-            // Without these two, few revocations would find an order of which some units have left.
-            0..=11 if order.withheld => return self.hand_over(1),
-            0..=3 if is_half_done => self.waived += self.provider.revoke(payment),
             0..=5 => return self.hand_over(open.min(1)),
             6..=8 => return self.cancel(order, open.min(1)),
             9 if self.handed_over == 0 => return Some(Step::Cancel { id, part: None }),

@@ -15,7 +15,7 @@ use holdfast_kit::{Cluster, Http, scratch_dir};
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
-/// The purchases on one node. Each planted bug shows in about one in ten, or more often.
+/// The number of purchases that are settled on one node.
 const PURCHASES: usize = 40;
 
 /// The most nodes on which a test waits for something that is likely on each.
