@@ -185,6 +185,8 @@ pub const MISTAKES: Required = &[
             "deposit",
             "cash after a handover",
             "cancellation before the cash",
+            "order unpaid again",
+            "remaining units withheld",
             "cancellation without a refund",
             "pick",
             "pick compared",

@@ -214,7 +214,7 @@ impl Day {
         orders: &[
             (O::Cart, 3), (O::Pickup, 4), (O::Place, 4), (O::PlaceAndPay, 3), (O::Commit, 3), (O::Deposit, 1), (O::Pay, 3),
             (O::ReplaceLines, 3), (O::Cancel, 4), (O::Pick, 2), (O::HandOver, 8), (O::Return, 4), (O::SendRefund, 2),
-            (O::RecordRefund, 1),
+            (O::RecordRefund, 1), (O::FailCapture, 1),
         ],
         discipline: Discipline::OneReporter,
         mistakes: 6,
@@ -239,7 +239,7 @@ impl Day {
         orders: &[
             (O::Place, 4), (O::PlaceAndPay, 6), (O::Commit, 1), (O::Deposit, 3), (O::Pay, 2), (O::ReplaceLines, 2), (O::Reroute, 4),
             (O::Cancel, 4), (O::Edit, 1), (O::Substitute, 3), (O::Pick, 2), (O::HandOver, 14), (O::Return, 5), (O::Chargeback, 1),
-            (O::SendRefund, 1), (O::RecordRefund, 1), (O::DecideHeldRefund, 1),
+            (O::SendRefund, 1), (O::RecordRefund, 1), (O::DecideHeldRefund, 1), (O::FailCapture, 1),
         ],
         discipline: Discipline::AnyReporters,
         mistakes: 8,
@@ -304,6 +304,7 @@ impl Day {
             &[O::Place, O::Deposit, O::Commit, O::Refund, O::SendRefund, O::Chargeback],
             &[O::Place, O::Pay, O::CancelUnpriced, O::SendRefund, O::RecordRefund, O::RecordRefund],
             &[O::Place, O::Pay],
+            &[O::Place, O::Pay, O::CancelUnpriced, O::SendRefund, O::Refund, O::Refund],
             &[O::Place, O::Pay, O::CancelUnpriced, O::Deposit],
         ],
         immediate_orders: 8,
@@ -330,6 +331,7 @@ impl Day {
             &[O::Place, O::StartCharge, O::Webhook],
             &[O::Place, O::StartCharge, O::Webhook, O::Cancel],
             &[O::Place, O::StartCharge, O::Webhook, O::HandOver],
+            &[O::Place, O::Pay, O::HandOver, O::FailCapture, O::Webhook, O::HandOver],
             &[O::Place, O::Pay, O::StaffRefund, O::CancelUnpriced, O::SendRefund],
         ],
         required: situations::PROVIDER,

@@ -94,6 +94,8 @@ impl Traffic {
             (units != Some(Units::NONE)).then_some(())?;
             return self.request_on(id, OrderAct::HandOver { units, scope: None });
         }
+        // A store sees that units are withheld. Only those of an unpaid order may still be rung up.
+        (!order.is_withheld || order.stage == Stage::Placed).then_some(())?;
         let collectable = self.shop.findable(self.collectable(order, has_missed_change));
         let in_store = collectable.in_store(self.any_line(collectable).0 / ITEMS);
         let units = self.part_of(in_store).capped_at(in_store);

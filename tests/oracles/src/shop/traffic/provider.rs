@@ -2,7 +2,7 @@
 
 use super::Traffic;
 use crate::shop::world::act::PaymentStatus::{Authorized, Captured, Declined, Pending, Revoked};
-use crate::shop::world::act::{OrderAct, Tender};
+use crate::shop::world::act::{Act, OrderAct, Tender};
 use crate::shop::world::money::PRICE;
 use crate::shop::world::orders::Order;
 use crate::shop::world::provider::Payout;
@@ -48,8 +48,16 @@ impl Traffic {
         // Holdfast has no place for a refund of a payment that it knows to be revoked.
         let is_staff_refund = |it: &OrderAct| matches!(it, OrderAct::Refund { .. });
         (!self.shop.orders[&id].provider.undelivered().any(is_staff_refund)).then_some(())?;
+        // While a hand-over is unreported, the goods do not tell whether the order must become unpaid.
+        (self.shop.is_agreed(id) && self.can_judge_payment(id) && !self.shop.is_at_version_10)
+            .then_some(())?;
         self.shop.situations.note("capture failed", true);
-        self.advance(id, Tender { status: Revoked, ..charge })
+        let revoked = Tender { status: Revoked, ..charge };
+        if !self.day.has_races() {
+            return self.advance(id, revoked);
+        }
+        self.shop.order_mut(id).provider.advance(revoked);
+        self.request_all(vec![Act::OnOrder(id, OrderAct::Pay(revoked))], false)
     }
 
     /// Holdfast can fit the due refunds only into a payment whose amount it knows.

@@ -233,7 +233,7 @@ impl Shop {
             .due
             .iter()
             .any(|it| matches!(it.debt, Debt::Payment(id) if !account.payment(id).is_surplus));
-        let due_units: u64 = shown.due.iter().map(|it| it.units).sum();
+        let due_units: u64 = shown.due.iter().filter(|it| it.amount != Some(0)).map(|it| it.units).sum();
         let returns_price = order.overtaken > 0 && !order.is_edited && due_units > order.cancelled.total();
         ensure(
             !(returns_price || (has_unpaid_goods && returns_deposit)),

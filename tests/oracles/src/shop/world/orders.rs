@@ -3,6 +3,7 @@
 use super::act::{Act, Cancellation, OrderAct, Purchase, PurchaseKind, RefundTerms, Reporting, Supply};
 use super::books::{Announced, ShownOrder};
 use super::money::{Account, PRICE};
+use super::promises::goods_of;
 use super::provider::Provider;
 use super::units::{ITEMS, Product, SHELVES, STORES, Units};
 use super::{Checked, Shop, ensure};
@@ -227,7 +228,10 @@ impl Shop {
         match *act {
             OrderAct::EditCart(ref lines) | OrderAct::ReplaceLines(ref lines) => {
                 order.restate(reserved, self.is_at_version_10);
-                self.check_sourcing(lines, reserved)?;
+                // A hand-over that fitted no line of a disputed order takes the new units at once.
+                if !order.is_disputed || reserved.total() >= goods_of(lines).total() {
+                    self.check_sourcing(lines, reserved)?;
+                }
                 self.replace_lines(id, reserved)?;
             }
             OrderAct::Reroute if reserved == order.shown.open => {}
@@ -422,6 +426,11 @@ impl Shop {
                 "a unit was promised twice, and is not there",
             )?;
             self.order_mut(id).take(index, qty);
+            // A pre-order that is collected early takes units that others expect from the shelf.
+            let expected: u64 =
+                self.orders.values().filter(|it| !it.is_preorder).map(|it| it.claim(index)).sum();
+            let shelf = &mut self.shelves[index];
+            shelf.has_setback |= shelf.intact() < expected.cast_signed();
         }
         let order = self.order_mut(id);
         order.changes += 1;
