@@ -225,7 +225,7 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
     "Order Checkout",
     "Order Extend",
     "Order Fulfil",
-    "Order PayForHold",
+    "Order Pay",
     "Order RefundLines",
     "Order ReplaceSourced",
     "Order Return",

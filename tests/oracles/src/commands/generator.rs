@@ -140,9 +140,7 @@ impl Generator {
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
         if self.story.is_empty() && self.sequel.is_empty() && self.chance(8) {
-            let mut draw = self.draw(state, ledger);
-            let (story, sequel) =
-                if draw.chance(6) { draw.payment_story() } else { (draw.story(), Vec::new()) };
+            let (story, sequel) = self.draw(state, ledger).story_and_sequel();
             self.sequel = sequel;
             self.begin(story, state);
         }

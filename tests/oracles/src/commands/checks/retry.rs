@@ -32,7 +32,7 @@ pub fn check_retry(
     let again = copy.apply(&Entry { requests, ..Entry::default() });
     for (&(request, first), again) in retried.iter().zip(&again.replies) {
         if request.key.is_some() {
-            check_replayed(request, first, again)?;
+            check_replayed(request, &with_merged_ids(first, again, copy), again)?;
         }
     }
     // The other parts of the digest also change when a record enters or leaves memory.
@@ -44,6 +44,22 @@ pub fn check_retry(
         return Ok(());
     }
     Err(Failure::new(format!("retry: {:?} changes the state", Kind::of(&last.command)), &(&retried, again)))
+}
+
+/// A refusal names a merged item by its new id once the store has that row, which a later command of the entry may have created.
+fn with_merged_ids(first: &Reply, again: &Reply, state: &Inventory) -> Reply {
+    let mut first = first.clone();
+    if let (Err(Refusal::UnknownItem { rows, .. }), Err(Refusal::UnknownItem { rows: replayed, .. })) =
+        (&mut first.result, &again.result)
+    {
+        for (row, replayed) in rows.iter_mut().zip(replayed) {
+            let target = state.catalog_item(&row.item).and_then(|entry| entry.tagged.merged_into);
+            if target.as_ref() == Some(&replayed.item) && state.row(&row.store, &replayed.item).is_some() {
+                row.item.clone_from(&replayed.item);
+            }
+        }
+    }
+    first
 }
 
 pub(super) fn changes_retention(request: &Request) -> bool {

@@ -28,6 +28,8 @@ pub struct Habits {
     stores: usize,
     items: usize,
     has_catalog: bool,
+    /// Whether every story is a long one about a payment. Single draws seldom change one refund several times.
+    follows_money: bool,
     /// The share of values that are at or beyond their limit.
     extreme_percent: u8,
     /// The share of choices that ignore the state.
@@ -42,6 +44,7 @@ impl Habits {
             stores: rng.usize(2..=3),
             items: rng.usize(1..=2),
             has_catalog: rng.u8(..3) == 0,
+            follows_money: rng.u8(..10) == 0,
             extreme_percent: [0, 0, 0, 4, 15, 40][rng.usize(..6)],
             careless_percent: [1, 4, 12][rng.usize(..3)],
             option_percent: [10, 25, 50][rng.usize(..3)],

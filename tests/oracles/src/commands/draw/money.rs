@@ -1,8 +1,9 @@
 //! Commands on the payments and refunds of orders.
 
 use holdfast_model::{
-    Action, Checkout, Command, CommandOptions, FulfillmentMode, Goods, Line, OrderAction, OrderId, OrderView,
-    Owed, PaymentId, PaymentOutcome, PaymentState, Refund, RefundId, RowKey, TaggedOrder, VERSION_10,
+    Action, Amount, Checkout, Command, CommandOptions, FulfillmentMode, Goods, Line, OrderAction, OrderId,
+    OrderView, Owed, PaymentId, PaymentOutcome, PaymentState, Refund, RefundId, RowKey, TaggedOrder,
+    VERSION_10,
 };
 
 use super::orders::on;
@@ -104,7 +105,7 @@ impl Draw<'_> {
     }
 
     /// A new order with the first reports of its payments, and the kinds of command that are to follow.
-    pub fn payment_story(&mut self) -> (Vec<Command>, Vec<Kind>) {
+    pub(super) fn payment_story(&mut self) -> (Vec<Command>, Vec<Kind>) {
         let (order, RowKey { store, item }) = (OrderId::from_uuid(self.uuid()), self.row_with(4));
         let mut lines = vec![Line { store, item, qty: quantity(self.rng.u64(2..=4)) }.into()];
         lines.extend(self.maybe(4, |draw| draw.line().into()));
@@ -120,7 +121,8 @@ impl Draw<'_> {
             options.partial = payment == "deposit";
             commands.push(Command::Order { order, action }.with_options(options));
         }
-        (commands, (0..self.rng.u8(2..14)).map(|_| self.one_of(AFTER_PAYMENT)).collect())
+        let length = self.rng.u8(2..if self.habits.follows_money { 40 } else { 12 });
+        (commands, (0..length).map(|_| self.one_of(AFTER_PAYMENT)).collect())
     }
 
     /// The payout or the failure of a whole payment's refund, which may have been recorded as paid.
@@ -167,10 +169,18 @@ impl Draw<'_> {
         self.known_order(|it| it.payments.iter().any(|it| it.state != PaymentState::Failed)).ok_or(Kind::Pay)
     }
 
+    /// Usually a small part of a payment, so that several refunds fit.
+    fn refund_amount(&mut self) -> Amount {
+        let drawn = self.amount();
+        let part =
+            Amount::new(self.one_of(&[50, 100, 300]), drawn.currency()).expect("the amount is in range");
+        if self.chance(3) { drawn } else { part }
+    }
+
     pub fn request_refund(&mut self) -> Drawn {
         let order = self.paid_order()?;
         let payment = self.maybe(2, |draw| draw.payment_of(&order, PaymentState::Accepted));
-        let (refund, amount, reason) = (self.label("r", 5), self.amount(), self.note());
+        let (refund, amount, reason) = (self.label("r", 9), self.refund_amount(), self.note());
         Ok(Action::Refund { order: order.order, refund, amount, payment, reason }.into())
     }
 

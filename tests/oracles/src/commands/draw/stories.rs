@@ -8,7 +8,7 @@ use holdfast_model::{
 };
 
 use super::values::quantity;
-use super::{Draw, ITEMS, parsed};
+use super::{Draw, ITEMS, Kind, parsed};
 
 const STORY_REFUND: &str = "r0";
 
@@ -23,8 +23,16 @@ fn cancellation(order: OrderId) -> Command {
 }
 
 impl Draw<'_> {
-    /// The commands of a story, in their order of arrival.
-    pub fn story(&mut self) -> Vec<Command> {
+    /// The commands of a story, in their order of arrival, and the kinds of command that are to follow it.
+    pub fn story_and_sequel(&mut self) -> (Vec<Command>, Vec<Kind>) {
+        if self.habits.follows_money || self.chance(10) {
+            self.payment_story()
+        } else {
+            (self.story(), Vec::new())
+        }
+    }
+
+    fn story(&mut self) -> Vec<Command> {
         if self.chance(6) {
             return self.shortage_story();
         }
