@@ -28,6 +28,9 @@ export const COUNT_LIST = "count list";
 /** The reason of an edit that states the real weight of a line. */
 export const WEIGHED = "weighed";
 
+/** The reason of the movements that make a paid order's units reserved again. */
+export const PAYMENT_REVOKED = "the order's payment was revoked";
+
 /** The reason of the event that records the dismissal of a held refund. */
 export const DISMISSED = "dismissed";
 
@@ -42,7 +45,7 @@ const STORED = {
   ORDER_EDITED: "the order's lines were replaced",
   REFUND_HELD: "held until a person releases it",
   REFUND_AWAITS_CAPTURE: "held until its payment is captured",
-  PAYMENT_REVOKED: "the order's payment was revoked",
+  PAYMENT_REVOKED,
   LINE_UNCHANGED: "another line of the order changed",
   WEIGHED,
   DISMISSED,

@@ -250,9 +250,9 @@ export const text = messages({
   paymentRevoked: { en: "Payment revoked", es: "Pago revocado", pt: "Pagamento revogado" },
   nothingLeft: { en: "Nothing left to pick", es: "No queda nada por preparar", pt: "Não há mais nada para separar" },
   orderIsGone: {
-    en: "This order has been handed over, moved or cancelled, or it is not paid.",
-    es: "Este pedido fue entregado, trasladado o cancelado, o no está pagado.",
-    pt: "Este pedido foi entregue, transferido ou cancelado, ou não está pago.",
+    en: "This order has been handed over, moved or cancelled, or its payment was revoked.",
+    es: "Este pedido fue entregado, trasladado o cancelado, o su pago fue revocado.",
+    pt: "Este pedido foi entregue, transferido ou cancelado, ou o pagamento foi revogado.",
   },
   markReady: { en: "Mark ready", es: "Marcar listo", pt: "Marcar pronto" },
   scanEach: {

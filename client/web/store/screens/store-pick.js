@@ -6,6 +6,7 @@ import { dateTime } from "../../shared/locale.js";
 import { text as errors } from "../../shared/messages/messages-errors.js";
 import { NOTHING, totalOf, withCount } from "../../shared/quantity.js";
 import { reportedText } from "../../shared/reporters.js";
+import { PAYMENT_REVOKED } from "../../shared/store-reasons.js";
 import { beep, notify, rejectScan } from "../../shared/store-toast.js";
 import { awaitsGoods, isTooHeavy, ordered } from "../../shared/weights.js";
 import { amount, times, totalAmount, unitOf } from "../data/store-amounts.js";
@@ -276,7 +277,9 @@ function progressText(order, lines) {
 
 /** @type {import("../store-route.js").Screen} */
 export const orderScreen = {
-  follows: (_, { order }) => (findOrder(order) ? missing !== null : missing?.orderId !== order),
+  // An order that is handed over or cancelled leaves the screen without a request.
+  follows: ({ movements }, { order }) =>
+    findOrder(order) ? missing !== null : movements.some(({ orderId, reason }) => orderId === order && reason === PAYMENT_REVOKED),
 
   async refresh({ route: { store, order: orderId } }) {
     missing = findOrder(orderId) ? null : { orderId, revoked: await findRevokedOrder(store, orderId) };

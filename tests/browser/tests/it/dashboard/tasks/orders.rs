@@ -159,6 +159,8 @@ async fn the_counter_is_told_that_a_payment_was_revoked() {
     phone.shows("dialog .said", TOLD).await;
     assert_eq!(TEA.on_hand(&admin).await, 19);
     phone.tap("dialog .s-secondary").await;
+    phone.shows(".s-empty", "Nothing left to pick").await;
+    phone.scan("WEB-2").await;
     phone.shows(".s-empty", TOLD).await;
 
     phone.tab("stock").await;
