@@ -70,7 +70,7 @@ impl Shop {
         self.send(
             &json!({"op": "placeOrder", "orderId": id, "fulfillment": fulfillment, "lines": mugs(qty)}),
         );
-        self.send(&json!({"op": "payOrder", "orderId": id, "paymentId": "p", "outcome": "SUCCEEDED"}));
+        self.send(&json!({"op": "payOrder", "orderId": id, "paymentId": "p", "outcome": "SUCCEEDED", "merge": false}));
     }
 
     pub fn row(&self) -> holdfast_api::Row {

@@ -200,7 +200,8 @@ fn is_consistent(order: &Order) -> bool {
     // An order can give back a part of its deposits before it is paid.
     let is_of_deposit = |payment| progress.deposits.contains(payment);
     // Its refunds may also all come from deposits after that, if the final payment was 0 or has been charged back.
-    let was_paid = order.extension.as_ref().is_some_and(|known| known.paid_at.is_some());
+    let was_paid = order.extension.as_ref().is_some_and(|known| known.paid_at.is_some())
+        || (progress.committed_at.is_some() && paid == 1);
     #[cfg(feature = "planted-bugs")]
     let was_paid = was_paid && !crate::planted::is(crate::planted::Bug::AuditExpectsFinalRefund);
     // A payment that was due as a whole has refunds of its own once it is split.

@@ -144,7 +144,9 @@ impl Inventory {
         if order.is_payable(&owed) {
             self.announce_withdrawn(step, by, ix, &owed);
         }
-        self.renew_refund_key(ix, &owed, rest, false);
+        // The provider cannot have paid the whole amount besides, and cannot void what it has refunded.
+        let has_failed = rest.is_some() || self.orders.get(ix).is_uncaptured(payment);
+        self.renew_refund_key(ix, &owed, rest, has_failed);
         self.change_order(ix, |order| {
             order.payment_mut(payment).into_iter().for_each(|it| it.state = PaymentState::Refunded);
             order.set_hold(&owed, None);

@@ -9,6 +9,7 @@ use crate::inventory::commands::holds::deadlines::NewDeadline;
 use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::PaymentReport;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::orders::accounts::Account;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
     OrderEventKind, OrderStatus, Owed, Payment, PaymentOutcome, PaymentState, RefundCause, Refusal, Seq,
@@ -272,9 +273,15 @@ impl Inventory {
         deposit: Payment,
     ) {
         let order = self.orders.get(ix);
-        let rest = order.account(&deposit).rest;
+        let Account { rest, has_unpriced, .. } = order.account(&deposit);
         if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
             self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
+        } else if has_unpriced && !order.tagged.rare.revoked.is_empty() {
+            // The order was paid when that refund became due, and nobody knows yet what it leaves.
+            if !order.tagged.rests_owed.contains(&deposit.id) {
+                self.change_order(ix, |order| order.tagged.rests_owed.push(deposit.id));
+            }
+            self.refund_rests(step, by, ix);
         } else if rest.is_none_or(|rest| rest.minor_units() > 0) {
             let content = hash_of(&deposit.id);
             let id = unused_refund_id(order, content);

@@ -1,8 +1,10 @@
 //! Records what the provider has done with a refund: it was paid, or it has failed and is due again.
 
-use super::refunds::MAX_REFUNDS;
+use super::refunds::{MAX_REFUNDS, unused_refund_id};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::content::hash_of;
+use crate::inventory::commands::op::requests::RefundRequest;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::attempts::RefundAttempt;
@@ -74,10 +76,15 @@ impl Inventory {
             .or_else(|| order.earlier_attempts(&owed).find(has_amount).cloned());
         let expected = earlier.as_ref().map_or(known.amount, |attempt| attempt.amount);
         let is_paid_twice = earlier.is_some() && !known.is_due() && !order.tagged.rare.settled.contains(id);
-        if is_paid_twice || expected.zip(paid).is_some_and(|(expected, paid)| expected != paid) {
-            return Err(Refusal::PartExists { part: OrderPart::Refund(id.clone()) });
+        let exists = || Refusal::PartExists { part: OrderPart::Refund(id.clone()) };
+        if expected.zip(paid).is_some_and(|(expected, paid)| expected != paid) {
+            return Err(exists());
         }
         let amount = expected.or(paid);
+        if is_paid_twice {
+            let (attempt, amount) = earlier.filter(|_| key.is_some()).zip(amount).ok_or_else(exists)?;
+            return self.record_second_payout(step, by, ix, attempt, &payment.id.clone(), amount);
+        }
         let cap = if self.rules().refunds_follow_provider {
             order.unrefunded(payment)
         } else {
@@ -112,6 +119,28 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
+    /// Records that a refund was paid under its old key and under its new one, so that the other refunds fit into what is really left.
+    fn record_second_payout(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        attempt: RefundAttempt,
+        payment: &PaymentId,
+        amount: Amount,
+    ) -> Decision {
+        let id = &unused_refund_id(self.orders.get(ix), hash_of(&attempt));
+        let success = self.request_refund(
+            step,
+            by,
+            ix,
+            RefundRequest { id, amount, payment: Some(payment), is_paid: true },
+        )?;
+        self.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
+        self.notify_of_needless_refund(step, ix);
+        Ok(success)
+    }
+
     pub(in crate::inventory::commands) fn mark_refund_failed(
         &mut self,
         step: &mut Step,
@@ -125,7 +154,6 @@ impl Inventory {
         if let Some(attempt) = order.failed_attempt(owed, key)? {
             // The refund has a new key already.
             self.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
-            self.raise_version(ix);
         } else if order.tagged.rare.attempts.len() >= MAX_REFUNDS {
             return Err(Refusal::OrderHistoryFull);
         } else {

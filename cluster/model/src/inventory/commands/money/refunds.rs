@@ -185,8 +185,10 @@ impl Inventory {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
             // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
-            let is_open =
-                |it: &Refund| it.amount.is_none() && (it.is_due() || order.accepted().nth(1).is_none());
+            let was_one_of_several =
+                !order.tagged.rare.revoked.is_empty() && order.progress().deposits.contains(&payment);
+            let is_only = order.accepted().nth(1).is_none() && !was_one_of_several;
+            let is_open = |it: &Refund| it.amount.is_none() && (it.is_due() || is_only);
             if order.standing_refunds().any(|it| it.payment == payment && is_open(it)) {
                 continue;
             }

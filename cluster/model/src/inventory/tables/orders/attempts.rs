@@ -69,7 +69,7 @@ impl Order {
         Ok(first.filter(|it| it.hash != self.current_attempt(owed).hash).cloned())
     }
 
-    /// If a payment was due as a whole until the provider paid some of it back, its last attempt and the unpaid refund of its rest.
+    /// If a payment without an amount was due until the provider paid some of it back, its last attempt and the unpaid refund of its rest.
     pub fn split_payment(&self, id: &PaymentId) -> Option<(RefundAttempt, RefundId)> {
         let owed = Owed::Payment(id.clone());
         let attempt = self.earlier_attempts(&owed).find(|it| !it.has_ended)?.clone();

@@ -7,7 +7,7 @@ use crate::inventory::dedup::stored_outcome::parts::{
     FirstLine, Id, Int, KEPT_LINES, Lines, Rest, RowPosition, Rows,
 };
 use crate::version::Rules;
-use crate::{Command, CommandOptions, PaymentId, Refusal, RowKey, ShortLine, Source};
+use crate::{Command, CommandOptions, OrderAction, PaymentId, Refusal, RowKey, ShortLine, Source};
 
 impl Refused {
     /// `None` if the refusal is not stored, so that a retry is a new attempt.
@@ -41,6 +41,11 @@ impl Refused {
                 };
                 let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
                 first.flatten().map(Self::BoundInsufficientStock)
+            }
+            Refusal::RefundNotDue { .. } | Refusal::UnknownRefund { .. }
+                if is_of_payout(refusal, command) =>
+            {
+                Some(Self::Verbatim(Box::new(refusal.clone())))
             }
             _ if state.rules().exact_stored_replies => Self::of_option(refusal, command.options()),
             _ => None,
@@ -227,7 +232,17 @@ impl Refused {
 fn takes_lines_from_state(command: &Command) -> bool {
     matches!(
         command.plain(),
-        Command::Action(_)
-            | Command::Order { action: crate::OrderAction::Reroute { .. } | crate::OrderAction::Commit, .. }
+        Command::Action(_) | Command::Order { action: OrderAction::Reroute { .. } | OrderAction::Commit, .. }
     )
+}
+
+/// Whether the record of a refund is refused for its payment or its key, where the compact forms would name the refund.
+fn is_of_payout(refusal: &Refusal, command: &Command) -> bool {
+    let Command::Order { action, .. } = command.plain() else { return false };
+    match (refusal, action) {
+        (Refusal::RefundNotDue { .. }, OrderAction::RefundLines { .. })
+        | (Refusal::UnknownRefund { .. }, OrderAction::Refund { .. }) => true,
+        (Refusal::UnknownRefund { refund: key }, OrderAction::RefundLines { refund }) => key != refund,
+        _ => false,
+    }
 }
