@@ -21,7 +21,7 @@ use crate::wire::order_id;
 /// Enough clients that some make progress while others wait for a node that hangs.
 const CLIENTS: usize = 16;
 
-/// The concurrent buyers in the web shop, who complete about a hundred purchases in a round.
+/// Enough concurrent buyers in the web shop that a round reaches its rarest steps.
 const BUYERS: usize = 8;
 
 /// A round with slow disks has this many times fewer of both, because it need not reach every coverage case.
