@@ -204,14 +204,12 @@ impl Shop {
                 }
                 OrderAct::Chargeback { payment } => order.account.payment(payment).is_charged_back,
                 _ if order.provider.is_acknowledged(act) => true,
-                OrderAct::RecordRefund { ref debt, ref key, .. }
-                | OrderAct::FailRefund { ref debt, ref key } => {
-                    order.provider.payout(debt, key.as_deref()).is_some_and(|it| {
-                        let is_moot = it.is_recorded || it.has_failed || it.is_void;
-                        order.account.find(it.payment).is_some_and(|payment| payment.is_revoked)
-                            || (is_moot && matches!(act, OrderAct::RecordRefund { .. }))
-                    })
+                OrderAct::RecordRefund { ref debt, ref key, .. } => {
+                    let payout = order.provider.payout(debt, key.as_deref());
+                    payout.is_some_and(|it| it.is_recorded || it.has_failed || it.is_void)
+                        || order.is_moot(debt)
                 }
+                OrderAct::FailRefund { ref debt, .. } => order.is_moot(debt),
                 OrderAct::ReleaseRefund { ref debt, .. } | OrderAct::DismissRefund(ref debt) => {
                     order.shown.held.iter().all(|it| it.debt != *debt)
                 }

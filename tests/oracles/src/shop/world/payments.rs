@@ -1,6 +1,6 @@
 //! What the reports of a payment must do to its order, in the order in which Holdfast hears them.
 
-use super::act::{PaymentStatus, Tender};
+use super::act::{Debt, OrderAct, PaymentStatus, Tender};
 use super::orders::{Order, Stage};
 use super::units::Units;
 use super::{Checked, Shop};
@@ -21,6 +21,15 @@ impl Order {
     /// The goods of an immediate order leave with its payment, so an authorization is not enough.
     fn awaits_capture_of(&self, tender: Tender) -> bool {
         self.is_immediate && tender.status == PaymentStatus::Authorized && !tender.is_deposit
+    }
+
+    /// Whether Holdfast knows that a whole payment cannot have gone back, because it was revoked or staff have refunded some of it.
+    pub(super) fn is_moot(&self, debt: &Debt) -> bool {
+        let Debt::Payment(id) = *debt else { return false };
+        let is_staff_refund =
+            |act: &OrderAct| matches!(*act, OrderAct::Refund { payment, .. } if payment == Some(id));
+        self.account.find(id).is_some_and(|it| it.is_revoked)
+            || self.provider.webhooks.iter().any(|it| it.is_acknowledged && is_staff_refund(&it.act))
     }
 
     /// Follows a payment or a commit, after which the goods may leave.
