@@ -38,7 +38,7 @@ const OUTCOMES: &[&str] = &[
     "unknown refund key",
     "refund of an uncaptured payment",
     "withheld",
-    "launch",
+    "late confirm over a limit",
     "Pay: PaymentAuthorized, Placed",
     "Pay: Committed, Committed",
     "Pay: PaymentRevoked, Placed",
@@ -146,7 +146,7 @@ fn of_reply(command: &Command, reply: &Reply) -> Option<String> {
         (Err(refusal), _)
             if kind == Kind::Confirm && options.within_launches && refusal.launch().is_some() =>
         {
-            "launch"
+            "late confirm over a limit"
         }
         (Ok(_), _) if kind == Kind::Checkout && !options.expected_lines.is_empty() => "expected basket",
         (Ok(_), _) if kind == Kind::RequestRefund && options.paid => "paid refund",

@@ -64,17 +64,14 @@ fn expected(bug: Bug) -> &'static [&'static str] {
 /// The seed that caught a bug last, as the test prints it. A change to the simulation can outdate it, which only costs time.
 fn last_catching_seed(bug: Bug) -> u64 {
     match bug {
-        Bug::OwnClockTrusted | Bug::FeedBeyondCommitted | Bug::DeferredSoldAtPayment | Bug::ReturnedTwice => {
-            3
-        }
-        Bug::PurgedBeyondOlderSnapshot
-        | Bug::WallClockInStamp
-        | Bug::LateSaleSubtractedAfterCount
-        | Bug::ArchiveGapIgnored => 5,
+        Bug::WallClockInStamp => 2,
+        Bug::DamageTakenForTorn | Bug::FeedBeyondCommitted | Bug::DeferredSoldAtPayment => 3,
+        Bug::ArchiveGapIgnored => 5,
         Bug::ElectionOutrunsDisk => 6,
         Bug::RefusedForAHoldThatIsOver => 9,
-        Bug::DamageTakenForTorn => 16,
-        Bug::LeaseForgotten => 37,
+        Bug::PurgedBeyondOlderSnapshot => 10,
+        Bug::OwnClockTrusted | Bug::ReturnedTwice => 11,
+        Bug::LeaseForgotten => 35,
         Bug::ConfirmedAfterExpiry => 41,
         _ => 1,
     }

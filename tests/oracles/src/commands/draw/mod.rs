@@ -148,6 +148,7 @@ impl Draw<'_> {
             Kind::PutCatalogItem => self.put_catalog_item(),
             Kind::DeleteCatalogItem => Command::DeleteCatalogItem { item: self.any_item() },
             Kind::Merge => self.merge(),
+            Kind::SetGroup if self.chance(6) => Command::SetGroup { group: self.group(), stores: Vec::new() },
             Kind::SetGroup => Command::SetGroup { group: self.group(), stores: self.stores() },
             Kind::DeleteGroup => Command::DeleteGroup { group: self.group() },
             Kind::Heartbeat => self.heartbeat(),

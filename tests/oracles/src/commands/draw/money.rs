@@ -107,7 +107,8 @@ impl Draw<'_> {
     /// A new order with the first reports of its payments, and the kinds of command that are to follow.
     pub(super) fn payment_story(&mut self) -> (Vec<Command>, Vec<Kind>) {
         let (order, RowKey { store, item }) = (OrderId::from_uuid(self.uuid()), self.row_with(4));
-        let mut lines = vec![Line { store, item, qty: quantity(self.rng.u64(2..=4)) }.into()];
+        let unit = Line { store, item, qty: quantity(1) };
+        let mut lines = vec![Line { qty: quantity(self.rng.u64(2..=4)), ..unit.clone() }.into()];
         lines.extend(self.maybe(4, |draw| draw.line().into()));
         let mode = if self.chance(6) { FulfillmentMode::Immediate } else { FulfillmentMode::Deferred };
         let checkout = Checkout::new(Goods::Lines { hold: self.new_hold(), lines }, mode);
@@ -120,6 +121,16 @@ impl Draw<'_> {
             let mut options = CommandOptions::default();
             options.partial = payment == "deposit";
             commands.push(Command::Order { order, action }.with_options(options));
+        }
+        // If the payment is only authorized, this capture may settle the refund of the unit.
+        if self.chance(3) {
+            let (refund, amount) = (Some(parsed("r0")), self.maybe(2, Self::refund_amount));
+            let cancellation =
+                OrderAction::CancelLines { refund, lines: Some(vec![unit]), amount, reason: None };
+            let (payment, amount) = (parsed("p0"), Some(self.amount()));
+            let capture =
+                OrderAction::Pay { payment, outcome: PaymentOutcome::Succeeded, amount, reacquire: true };
+            commands.extend([cancellation, capture].map(|action| Command::Order { order, action }));
         }
         let length = self.rng.u8(2..if self.habits.follows_money { 40 } else { 12 });
         (commands, (0..length).map(|_| self.one_of(AFTER_PAYMENT)).collect())

@@ -39,8 +39,8 @@ impl Draw<'_> {
         if self.chance(8) {
             return self.held_refund_story();
         }
-        if self.chance(12) {
-            return self.launch_story();
+        if self.chance(10) {
+            return if self.chance(3) { self.late_confirm_story() } else { self.launch_story() };
         }
         let mut commands = match self.rng.u8(..10) {
             0..3 => self.order_story(),

@@ -32,6 +32,31 @@ impl Draw<'_> {
         Action::SetLaunch { item: self.item_or_kit(), starts_at, limit_per_owner }.into()
     }
 
+    /// A cart is confirmed after its expiry, when another cart of its owner has taken the allowance of a launch.
+    pub(super) fn late_confirm_story(&mut self) -> Vec<Command> {
+        let (hold, rival, line) = (self.new_hold(), self.new_hold(), self.line());
+        let (item, limit_per_owner, owner) = (line.item.clone(), Some(line.qty), Some(self.label("cart", 2)));
+        let cart = |hold, ttl_ms| Command::Reserve {
+            hold,
+            lines: vec![line.clone()],
+            ttl_ms,
+            allow_partial: false,
+            owner: owner.clone(),
+        };
+        let mut options = CommandOptions::default();
+        (options.occurred_at, options.tagged.within_launches) = (Some(self.past()), !self.chance(3));
+        vec![
+            Action::SetLaunch { item: item.clone(), starts_at: None, limit_per_owner }.into(),
+            cart(hold, Some(1)),
+            // Time passes only between some entries.
+            Command::Tick,
+            Command::Tick,
+            cart(rival, None),
+            Command::Confirm { hold, lines: None, reacquire: true }.with_options(options),
+            Action::EndLaunch { item }.into(),
+        ]
+    }
+
     /// A cart is older than the launches of two items, which may be merged before it is bought, often after its expiry.
     pub(super) fn launch_story(&mut self) -> Vec<Command> {
         let (hold, line, owner) = (self.new_hold(), self.line(), Some(self.label("cart", 2)));
