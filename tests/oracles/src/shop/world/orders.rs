@@ -218,6 +218,8 @@ impl Shop {
         act: &OrderAct,
         granted: Option<Units>,
     ) -> Checked {
+        // A reported hand-over that has fitted no line takes the units of a move at once.
+        let may_have_stray_report = self.orders[&id].is_disputed || self.has_mistake(id);
         let order = self.orders.get_mut(&id).expect("the order exists");
         let was_ready = ready_stores(order.open, order.picked);
         let state = order.state();
@@ -228,16 +230,16 @@ impl Shop {
         match *act {
             OrderAct::EditCart(ref lines) | OrderAct::ReplaceLines(ref lines) => {
                 order.restate(reserved, self.is_at_version_10);
-                // A hand-over that fitted no line of a disputed order takes the new units at once.
-                if !order.is_disputed || reserved.total() >= goods_of(lines).total() {
+                if !may_have_stray_report || reserved.total() >= goods_of(lines).total() {
                     self.check_sourcing(lines, reserved)?;
                 }
                 self.replace_lines(id, reserved)?;
             }
             OrderAct::Reroute if reserved == order.shown.open => {}
             OrderAct::Reroute => {
+                let is_taken = may_have_stray_report && reserved.total() < order.shown.open.total();
                 ensure(
-                    order.may_reroute && reserved.has_same_items(order.shown.open),
+                    order.may_reroute && (is_taken || reserved.has_same_items(order.shown.open)),
                     "a reroute changed the goods",
                 )?;
                 ensure(reserved.covers(order.shown.picked), "picked units were rerouted")?;
