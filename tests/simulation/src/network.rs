@@ -58,6 +58,8 @@ struct State {
     quality: LinkQuality,
     listeners: BTreeMap<String, Listener>,
     cut: BTreeSet<(NodeId, NodeId)>,
+    /// The cut links that are never restored.
+    severed: BTreeSet<(NodeId, NodeId)>,
     slow: BTreeSet<(NodeId, NodeId)>,
     /// The lasting delay of each member's messages.
     latencies: BTreeMap<NodeId, Duration>,
@@ -95,6 +97,7 @@ impl Net {
             quality: LinkQuality::HEALTHY,
             listeners: BTreeMap::new(),
             cut: BTreeSet::new(),
+            severed: BTreeSet::new(),
             slow: BTreeSet::new(),
             latencies: BTreeMap::new(),
             are_snapshots_cut: false,
@@ -140,6 +143,13 @@ impl Net {
         self.0.state.lock().cut.insert((from, to));
     }
 
+    /// Cuts a link in both directions for the rest of the run, even if the timer of an earlier fault has yet to restore the links.
+    pub fn sever(&self, one: NodeId, other: NodeId) {
+        let (mut state, links) = (self.0.state.lock(), [(one, other), (other, one)]);
+        state.cut.extend(links);
+        state.severed.extend(links);
+    }
+
     /// Makes a link slow in one direction.
     pub fn slow(&self, from: NodeId, to: NodeId) {
         self.0.state.lock().slow.insert((from, to));
@@ -160,10 +170,10 @@ impl Net {
         self.0.state.lock().cut.iter().any(|(from, to)| ids.contains(from) && ids.contains(to))
     }
 
-    /// Restores all cut and slow links, and stops interrupting snapshot transfers.
+    /// Restores all cut and slow links but the severed ones, and stops interrupting snapshot transfers.
     pub fn restore_links(&self) {
         let mut state = self.0.state.lock();
-        state.cut.clear();
+        state.cut = state.severed.clone();
         state.slow.clear();
         state.are_snapshots_cut = false;
     }

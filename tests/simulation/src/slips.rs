@@ -73,8 +73,7 @@ impl Operator<'_> {
 
     fn cut_off(&mut self, net: &Net, one: NodeId) {
         for other in self.context.cluster.ids() {
-            net.cut(one, other);
-            net.cut(other, one);
+            net.sever(one, other);
         }
         self.silent.insert(one);
     }

@@ -86,7 +86,11 @@ impl Generator {
     /// The requests that create the first rows, groups and catalog entries.
     pub fn opening(&mut self, state: &History<'_>) -> Vec<Request> {
         let commands = self.draw(state, &[]).opening();
-        commands.into_iter().filter(|command| is_supported(command, state)).map(keyless).collect()
+        commands.into_iter().filter(|command| self.may_send(command, state)).map(keyless).collect()
+    }
+
+    fn may_send(&self, command: &Command, state: &History<'_>) -> bool {
+        command.needed_model_version() <= state.model_version() && !self.excluded.contains(&Kind::of(command))
     }
 
     /// What one client sends next: a request, a batch, an atomic batch, or one of these again.
@@ -133,9 +137,7 @@ impl Generator {
     }
 
     fn begin(&mut self, story: Vec<Command>, state: &History<'_>) {
-        self.story = story.into();
-        self.story
-            .retain(|command| is_supported(command, state) && !self.excluded.contains(&Kind::of(command)));
+        self.story = story.into_iter().filter(|command| self.may_send(command, state)).collect();
     }
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
@@ -160,7 +162,7 @@ impl Generator {
                     self.begin(story, state);
                 }
                 let command = self.draw(state, ledger).command(kind);
-                if is_supported(&command, state) && !self.excluded.contains(&Kind::of(&command)) {
+                if self.may_send(&command, state) {
                     return command;
                 }
             }
@@ -168,10 +170,6 @@ impl Generator {
             self.change_mix();
         }
     }
-}
-
-fn is_supported(command: &Command, state: &History<'_>) -> bool {
-    command.needed_model_version() <= state.model_version()
 }
 
 /// Attaches what the leader reads from the ledger for a late count, a reversal or a void.

@@ -237,6 +237,7 @@ pub fn play(seed: u64) -> BTreeSet<String> {
         (Setting::ExpiriesPerEntry, 1),
         (Setting::KeyWindowMs, 86_400_000),
         (Setting::EndedWindowMs, 86_400_000),
+        (Setting::DefaultOrderTtlMs, if seed.is_multiple_of(3) { 20_000 } else { 0 }),
     ];
     let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
     let setup = [Command::RaiseModelVersion { to: VERSION_10 }, Command::Configure { changes }];
