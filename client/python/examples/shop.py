@@ -106,7 +106,12 @@ def pass_on(report: provider.Message) -> types.Order:
     sent: types.RefundOrder = refund["metadata"]
     if not sent or any(it["refundId"] == refund["id"] for it in order["refunds"]):  # Staff have made it.
         new: types.NewRefund = {"refundId": refund["id"], "amountMinor": refund["amount"], "currency": "GBP"}
-        order = client.request_refund(order_id, {**new, "paymentId": payment_id, "paid": True})
+        try:
+            order = client.request_refund(order_id, {**new, "paymentId": payment_id, "paid": True})
+        except holdfast.RefusedError as error:
+            if refund["failed"] and error.code == "refund_exceeds_payment":  # They have repeated it already.
+                return order
+            raise
         sent = {"refundId": refund["id"]}
     if refund["failed"]:
         return client.refund_order(order_id, {**sent, "failed": True, "amountMinor": None, "currency": None})

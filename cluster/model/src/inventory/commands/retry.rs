@@ -186,14 +186,16 @@ impl Inventory {
             }
             Action::Chargeback { payment, .. } => {
                 let ix = subject.order()?;
-                let is_reached = self.orders.get(ix).progress().charged_back.contains(payment);
+                let order = self.orders.get(ix);
+                let is_reached = order.progress().charged_back.contains(payment) || order.is_revoked(payment);
                 (by_state(is_reached, 0), OutcomeRef::Order(ix))
             }
             Action::ReverseChargeback { payment, .. } => {
                 let ix = subject.order()?;
                 let order = self.orders.get(ix);
-                let is_reached = order.tagged.rare.disputes_won.contains(payment)
-                    && !order.progress().charged_back.contains(payment);
+                let is_reached = order.is_revoked(payment)
+                    || (order.tagged.rare.disputes_won.contains(payment)
+                        && !order.progress().charged_back.contains(payment));
                 (by_state(is_reached, 0), OutcomeRef::Order(ix))
             }
             Action::ReleaseRefund { refund, amount, .. } => {

@@ -3,10 +3,8 @@
 //! A refund is not sent before its payment is captured. Say that 50 is authorized and a unit is cancelled for 10. If the shop captures 40,
 //! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
 
-use super::refunds::{NewRefund, unused_refund_id};
-use super::sharing::keeps_money;
+use super::sharing::is_given_back;
 use crate::inventory::commands::booking::step::{Attribution, Step};
-use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::PaymentReport;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
@@ -93,9 +91,7 @@ impl Inventory {
     ) {
         let order = self.orders.get(ix);
         let Some(old) = order.payment(id).map(|known| known.payment.clone()) else { return };
-        let was_given_back = order.refundable().any(|it| it.id == *id && order.account(it).is_empty())
-            && order.is_undone()
-            && !keeps_money(order);
+        let was_given_back = is_given_back(order, id);
         self.change_order(ix, |order| {
             order.payment_mut(id).into_iter().for_each(|it| it.amount = Some(amount));
         });
@@ -107,10 +103,7 @@ impl Inventory {
         if before > amount.minor_units() && self.orders.get(ix).is_uncaptured(id) {
             self.settle_by_difference(step, by, ix, id, before - amount.minor_units());
         } else if before < amount.minor_units() && was_given_back {
-            let content = hash_of(id);
-            let shares = vec![(id.clone(), Some(amount.less(before)))];
-            let id = unused_refund_id(self.orders.get(ix), content);
-            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+            self.give_back(step, by, ix, id.clone(), Some(amount.less(before)));
         }
         self.fit_refunds(step, by, ix, id);
     }

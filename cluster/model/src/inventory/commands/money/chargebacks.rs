@@ -5,8 +5,9 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::held::RefundHold;
 use crate::inventory::tables::slots::OrderSlot;
-use crate::{OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal, notice_id};
+use crate::{HoldCause, OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal, notice_id};
 
 const DOUBLE_REFUND_NOTICE: &str = "refunded_and_charged_back";
 
@@ -110,6 +111,11 @@ impl Inventory {
         // The feed has been told of a held refund's withdrawal already.
         let is_announced =
             |it: &&Refund| !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(it.id.clone()));
+        let is_unpriced =
+            |it: &Refund| order.hold_of_refund(it) == Some(RefundHold::Held(HoldCause::AmountNeeded));
+        if self.rules().refunds_follow_provider && due.iter().any(is_unpriced) {
+            self.notify_of_cap(step, ix);
+        }
         let announced = Vec::from_iter(due.iter().filter(is_announced));
         if is_due && !order.is_suspended(&Owed::Payment(id.clone())) {
             self.emit_order_event(step, by, ix, OrderEventKind::RefundWithdrawn, Some(&payment));
@@ -152,6 +158,7 @@ pub fn new_chargebacks(order: &Order, named: &[PaymentId]) -> Result<Vec<Payment
         match order.payment(payment).map(|known| known.payment.state) {
             None => return Err(Refusal::UnknownPayment { order: order.id, payment: payment.clone() }),
             _ if new.contains(payment) || order.progress().charged_back.contains(payment) => {}
+            _ if order.is_revoked(payment) => {}
             Some(PaymentState::Accepted) => new.push(payment.clone()),
             Some(state) => return Err(Refusal::PaymentExists { payment: payment.clone(), state }),
         }

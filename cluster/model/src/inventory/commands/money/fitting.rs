@@ -3,10 +3,8 @@
 //! A provider refuses a refund that exceeds the rest of its payment, and would refuse it for ever. So what has been paid stands, and the
 //! due refunds shrink.
 
-use super::refunds::{NewRefund, unused_refund_id};
 use super::sharing::{Share, share_out, total_in};
 use crate::inventory::commands::booking::step::{Attribution, Step};
-use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::orders::held::RefundHold;
@@ -63,7 +61,12 @@ impl Inventory {
         let (mut priced, _) = order.shrinkable_refunds(payment);
         let owed = priced.iter().fold(0, |sum: u64, (_, amount)| sum.saturating_add(amount.minor_units()));
         priced.reverse();
-        self.shrink_refunds(step, by, ix, priced, owed.saturating_sub(rest.minor_units()));
+        let excess = owed.saturating_sub(rest.minor_units());
+        self.shrink_refunds(step, by, ix, priced, excess);
+        // What the provider has paid back may or may not have been meant for those refunds.
+        if excess > 0 && self.orders.get(ix).accounts().iter().any(|account| !account.is_empty()) {
+            self.notify_of_shortfall(step, ix);
+        }
     }
 
     /// Takes `excess` minor units off `refunds` in turn, and returns those that are left.
@@ -153,10 +156,7 @@ impl Inventory {
             order.tagged.withdrawn.retain(|known| *known != owed);
         });
         if is_owed {
-            let content = hash_of(payment);
-            let id = unused_refund_id(self.orders.get(ix), content);
-            let shares = vec![(payment.clone(), rest)];
-            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+            self.give_back(step, by, ix, payment.clone(), rest);
         }
     }
 }

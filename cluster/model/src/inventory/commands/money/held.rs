@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use super::refunds::{NewRefund, unused_refund_id};
-use super::sharing::share_amount;
+use super::sharing::{is_given_back, requested_refund, share_amount};
 use crate::collections::btree::set_of;
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
@@ -256,6 +256,11 @@ impl Inventory {
         if !(is_due && self.rules().refunds_follow_provider) {
             check_undecided(order, owed)?;
         }
+        // The end of the order gave back only what this refund had left.
+        let earlier = requested_refund(order, owed)
+            .filter(|it| is_due && order.is_undone() && it.seq.0 < order.status_seq);
+        let freed = earlier.map(|it| (it.payment.clone(), it.amount, is_given_back(order, &it.payment)));
+        let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
         self.set_hold(ix, owed, Some(RefundHold::Dismissed));
         if self.rules().refunds_explained {
             let reason = Reason::new(REFUND_DISMISSED).ok();
@@ -263,6 +268,12 @@ impl Inventory {
             self.announce_withdrawn(step, by, ix, owed);
         } else {
             self.raise_version(ix);
+        }
+        match freed {
+            Some((payment, amount @ Some(_), true)) => self.give_back(step, by, ix, payment, amount),
+            Some(_) => self.notify_of_shortfall(step, ix),
+            None if has_shrunk_others => self.notify_of_shortfall(step, ix),
+            None => {}
         }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }

@@ -2,11 +2,9 @@
 //! steps of a payment.
 
 use super::purchase::closing_cause;
-use super::refunds::{NewRefund, unused_refund_id};
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::holds::deadlines::NewDeadline;
-use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::op::requests::PaymentReport;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::accounts::Account;
@@ -283,10 +281,7 @@ impl Inventory {
             }
             self.refund_rests(step, by, ix);
         } else if rest.is_none_or(|rest| rest.minor_units() > 0) {
-            let content = hash_of(&deposit.id);
-            let id = unused_refund_id(order, content);
-            let shares = vec![(deposit.id, rest)];
-            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+            self.give_back(step, by, ix, deposit.id, rest);
         }
     }
 

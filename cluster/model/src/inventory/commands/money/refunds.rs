@@ -11,8 +11,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::slots::OrderSlot;
 use crate::{
-    Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentState, Reason, Refund, RefundId,
-    Refusal, notice_id,
+    Amount, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId, PaymentState,
+    Reason, Refund, RefundId, Refusal, notice_id,
 };
 
 /// The number of refunds, or of their earlier keys, at which an order takes no request for another. A chargeback emits an event for each
@@ -70,6 +70,20 @@ impl Inventory {
         refund: NewRefund,
     ) {
         self.add_refunds(step, by, ix, refund, false);
+    }
+
+    /// Makes a part of a payment due that belongs to no units and no request.
+    pub(super) fn give_back(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        payment: PaymentId,
+        amount: Option<Amount>,
+    ) {
+        let content = hash_of(&payment);
+        let (id, shares) = (unused_refund_id(self.orders.get(ix), content), vec![(payment, amount)]);
+        self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
     }
 
     fn add_refunds(
@@ -206,6 +220,11 @@ impl Inventory {
 
     pub(in crate::inventory::commands) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
+        self.notify(step, ix, CAP_NOTICE, text);
+    }
+
+    pub(super) fn notify_of_shortfall(&self, step: &mut Step, ix: OrderSlot) {
+        let text = "has money left, and a refund that had to be smaller. If the buyer is owed more, refund the difference";
         self.notify(step, ix, CAP_NOTICE, text);
     }
 

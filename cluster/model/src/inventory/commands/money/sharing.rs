@@ -98,6 +98,22 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Refu
     }
 }
 
+/// The refund that `owed` names, if it is for no units. The refunds of one request share its content hash.
+pub(super) fn requested_refund<'a>(order: &'a Order, owed: &Owed) -> Option<&'a Refund> {
+    let Owed::Refund(id) = owed else { return None };
+    order.refund(id).filter(|known| {
+        order.refunds().iter().all(|it| it.content != known.content || it.lines.is_empty())
+            && order.progress().edits.iter().all(|edit| edit.content != known.content)
+    })
+}
+
+/// Whether an order has ended, and has promised all of a payment back.
+pub(super) fn is_given_back(order: &Order, id: &PaymentId) -> bool {
+    order.is_undone()
+        && order.refundable().any(|it| it.id == *id && order.account(it).is_empty())
+        && !keeps_money(order)
+}
+
 /// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
 pub(super) fn keeps_money(order: &Order) -> bool {
     let (progress, rare) = (order.progress(), &order.tagged.rare);
@@ -105,14 +121,7 @@ pub(super) fn keeps_money(order: &Order) -> bool {
     let is_free = |refund: &Refund| {
         refund.amount.is_some_and(|amount| amount.minor_units() == 0) && !rare.settled.contains(&refund.id)
     };
-    // The refunds of one request share its content hash, and one that was only requested is for no units.
-    let is_for_units = |owed: &Owed| {
-        let Owed::Refund(id) = owed else { return true };
-        let content = order.refund(id).map(|known| known.content);
-        order.is_undone()
-            || order.refunds().iter().any(|it| Some(it.content) == content && !it.lines.is_empty())
-            || progress.edits.iter().any(|edit| Some(edit.content) == content)
-    };
+    let is_for_units = |owed: &Owed| order.is_undone() || requested_refund(order, owed).is_none();
     progress.cancellations.iter().any(|known| known.was_paid)
         || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed))
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
