@@ -15,6 +15,7 @@ mod version_9;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
+use holdfast_kit::compat::fixture::with_defaults_of_0_6;
 use holdfast_kit::{Http, eventually};
 use holdfast_model::UtcMillis;
 use reqwest::Method;
@@ -157,6 +158,8 @@ impl History {
     /// Sets the retention windows for idempotency keys, events and ended records to a year.
     pub async fn widen_windows(&self) {
         self.set_windows(YEAR_MS).await;
+        let lasting = json!({"defaultHoldTtlMs": 0, "defaultOrderTtlMs": 0});
+        self.node.send(Method::PUT, "/config", &[], Some(lasting)).await.expect(200);
     }
 
     async fn set_windows(&self, window_ms: u64) {
@@ -406,7 +409,7 @@ impl History {
     }
 
     async fn post(&self, path: &str, body: Value) {
-        let response = self.node.post(path, body).await;
+        let response = self.node.post(path, with_defaults_of_0_6(path, body)).await;
         assert!(matches!(response.status, 200 | 201), "POST {path}: {response:?}");
     }
 
@@ -426,13 +429,14 @@ impl History {
     }
 
     async fn refused(&mut self, path: &str, body: Value, code: &str) {
-        let key = self.id("K");
+        let (key, body) = (self.id("K"), with_defaults_of_0_6(path, body));
         self.node.post_with_key(path, &key, body.clone()).await.expect_problem(409, code);
         self.retries.push(json!({"method": "POST", "path": path, "key": key, "body": body}));
     }
 
     /// Sends a request that must succeed, and adds it to the requests that a later build must retry.
     async fn write(&mut self, method: Method, path: &str, key: Option<&str>, body: Value) -> Value {
+        let body = with_defaults_of_0_6(path, body);
         self.retries.push(json!({"method": method.as_str(), "path": path, "key": key, "body": body}));
         let headers = Vec::from_iter(key.map(|key| ("Idempotency-Key", key)));
         let response = self.node.send(method, path, &headers, Some(body)).await;

@@ -122,6 +122,26 @@ pub async fn retry(http: &Http, request: &Value) -> Value {
     json!({"status": response.status, "replayed": replayed, "body": body})
 }
 
+/// States the defaults of release 0.6 that `body` leaves out. `operation` is its path, or its `op` in a batch.
+#[must_use]
+pub fn with_defaults_of_0_6(operation: &str, mut body: Value) -> Value {
+    let defaults = match operation.rsplit('/').next() {
+        Some("orders" | "placeOrder") => vec![("fulfillment", json!("IMMEDIATE"))],
+        Some("payment" | "payOrder") => vec![("merge", json!(false)), ("reacquire", json!(false))],
+        Some("confirm") => vec![("ifShort", json!("ACCEPT"))],
+        _ => Vec::new(),
+    };
+    for (name, value) in defaults {
+        if body.get(name).is_none() {
+            body[name] = value;
+        }
+    }
+    for command in body.get_mut("commands").and_then(Value::as_array_mut).into_iter().flatten() {
+        *command = with_defaults_of_0_6(command["op"].as_str().unwrap_or_default(), command.clone());
+    }
+    body
+}
+
 /// Removes the human-readable text from an error response, because releases are free to reword it.
 fn remove_wording(problem: &mut Value) {
     let Some(members) = problem.as_object_mut() else { return };

@@ -136,9 +136,9 @@ async fn change_the_cart_in_a_second_tab(http: &Http) {
         &pay("p1", &first_tab).await,
         json!({"status": "PLACED", "payments": [{"status": "REFUND_DUE"}]}),
     );
-    assert_fields(&row(http, "S1", "tabs").await, json!({"sold": 0, "reserved": 5}));
+    assert_fields(&row(http, "S1", "tabs").await, json!({"committed": 0, "reserved": 5}));
     assert_eq!(pay("p2", &second_tab).await["status"], "PAID");
-    assert_eq!(row(http, "S1", "tabs").await["sold"], 5);
+    assert_eq!(row(http, "S1", "tabs").await["committed"], 5);
 }
 
 async fn turn_a_cart_into_an_order(http: &Http, order_service: &Http) {
@@ -160,7 +160,10 @@ async fn turn_a_cart_into_an_order(http: &Http, order_service: &Http) {
     let since = http.get(&format!("/movements?itemId=cart&after={last_seq}")).await.expect(200).body;
     let keeps_the_stock = |movement: &Value| movement["kind"] == "EXTENDED";
     assert!(since["movements"].as_array().unwrap().iter().all(keeps_the_stock), "{since}");
-    http.post("/orders", json!({"fromHoldId": cart})).await.expect_problem(409, "hold_of_order");
+    assert_eq!(http.post("/orders", json!({"fromHoldId": cart})).await.expect(200).body["orderId"], id);
+    http.post("/orders", json!({"orderId": new_id("O"), "fromHoldId": cart}))
+        .await
+        .expect_problem(409, "hold_of_order");
     put(http, &path, cart_lines(1)).await.expect_problem(409, "hold_of_order");
 
     let extended = order_service.post(&format!("/orders/{id}/extend"), json!({"ttlSeconds": 7200})).await;

@@ -37,7 +37,7 @@ async fn an_order_is_placed_changed_and_paid() {
     create(&http, "S2", "B", 5).await;
     let id = order_id();
     let body = json!({"orderId": id, "ttlSeconds": 600, "owner": "cart-1", "reference": "customer 7",
-        "lines": [line("S1", "A", 2), line("S2", "B", 1)]});
+        "fulfillment": "IMMEDIATE", "lines": [line("S1", "A", 2), line("S2", "B", 1)]});
     let placed = http.post("/orders", body.clone()).await.expect(201).body;
     assert_eq!((&placed["status"], &placed["refundDue"]), (&json!("PLACED"), &json!(false)));
     assert_eq!((&placed["owner"], &placed["reference"]), (&json!("cart-1"), &json!("customer 7")));
@@ -71,14 +71,15 @@ async fn an_order_is_placed_changed_and_paid() {
     let pay = format!("/orders/{id}/payment");
     let failed = json!({"paymentId": "p1", "outcome": "FAILED"});
     assert_eq!(http.post(&pay, failed).await.expect(200).body["status"], "PLACED");
-    let succeeded =
-        json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 1999, "currency": "EUR"});
+    let succeeded = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 1999, "currency": "EUR", "holdId": replaced["holdId"]});
     let paid = http.post(&pay, succeeded.clone()).await.expect(200).body;
     assert_eq!((&paid["status"], &paid["payments"][0]["status"]), (&json!("PAID"), &json!("ACCEPTED")));
     assert_eq!(paid["payments"][0]["amountMinor"], 1999);
     assert_eq!(http.post(&pay, succeeded).await.expect(200).header("idempotency-replayed"), "true");
     let late = json!({"paymentId": "p1", "outcome": "FAILED"});
-    http.post(&pay, late).await.expect_problem(409, "payment_exists");
+    assert_eq!(http.post(&pay, late).await.expect(200).body, paid);
+    let strict = json!({"paymentId": "p1", "outcome": "FAILED", "merge": false});
+    http.post(&pay, strict).await.expect_problem(409, "payment_exists");
     http.post(&format!("/orders/{id}/cancel"), json!({})).await.expect_problem(409, "order_conflict");
     assert_eq!(http.get(&format!("/orders/{id}")).await.expect(200).body, paid);
 
@@ -190,10 +191,10 @@ async fn orders_survive_a_full_cluster_restart_and_still_expire() {
     })
     .await;
     assert_eq!(row(&http, "S1", "A").await["reserved"], 2);
-    let late = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "reacquire": true});
+    let late = json!({"paymentId": "p1", "outcome": "SUCCEEDED"});
     let paid = http.post(&format!("/orders/{expiring}/payment"), late).await.expect(200);
     assert_eq!(
-        (&paid.body["status"], row(&http, "S1", "A").await["sold"].clone()),
+        (&paid.body["status"], row(&http, "S1", "A").await["committed"].clone()),
         (&json!("PAID"), json!(3))
     );
     cluster.equal_digests().await;
@@ -265,7 +266,7 @@ async fn the_feed_interleaves_order_events_with_their_movements() {
     };
     let records = all.records(4).await;
     assert!(records.iter().all(|line| line["record"]["orderId"] == json!(id)), "{records:?}");
-    assert_eq!(kinds(records), ["RESERVED", "ORDER_PLACED", "CONFIRMED", "ORDER_PAID"]);
+    assert_eq!(kinds(records), ["RESERVED", "ORDER_PLACED", "COMMITTED", "ORDER_PAID"]);
     assert_eq!(seqs(&paid.records(1).await), [5]);
-    assert_eq!(kinds(of_store.records(2).await), ["RESERVED", "CONFIRMED"]);
+    assert_eq!(kinds(of_store.records(2).await), ["RESERVED", "COMMITTED"]);
 }

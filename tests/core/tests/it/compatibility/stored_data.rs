@@ -1,7 +1,7 @@
 //! This build opens the data directories, sync views and backups of earlier releases without losing data.
 
 use holdfast_kit::compat::fixture::{
-    BACKUP_CHAINS, Fixture, IDENTITY, SNAPSHOT_STORE, read_all, retry, wait_for_view,
+    BACKUP_CHAINS, Fixture, IDENTITY, SNAPSHOT_STORE, read_all, retry, wait_for_view, with_defaults_of_0_6,
 };
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{current_bin, view_rebuilds};
@@ -259,13 +259,24 @@ const REWORDED_ADVICE: [(&str, &str); 3] = [
     ("; below model version 8, void it before the order sells the units", ""),
 ];
 
+/// A request that relied on a default of 0.6 gets its recorded response if it states that default. As it was, it has no second effect.
 async fn check_retry(http: &Http, recorded: &Value) {
-    let request = &recorded["request"];
+    let (sent, mut request) = (&recorded["request"], recorded["request"].clone());
+    request["body"] = with_defaults_of_0_6(sent["path"].as_str().expect("a path"), sent["body"].clone());
+    if request != *sent {
+        let unchanged = retry(http, sent).await;
+        let is_conflict = matches!(unchanged["status"].as_u64(), Some(409 | 422));
+        let outcomes = unchanged["body"]["outcomes"].as_array();
+        let is_replayed = outcomes.map_or(unchanged["replayed"] == true, |outcomes| {
+            outcomes.iter().all(|it| it["replayed"] == true || it["status"].as_u64() >= Some(400))
+        });
+        assert!(is_conflict || is_replayed, "{sent} took effect again: {unchanged}");
+    }
     let expected = REWORDED_ADVICE
         .iter()
         .fold(recorded["response"].to_string(), |text, (old, new)| text.replace(old, new));
     let expected: Value = serde_json::from_str(&expected).expect("JSON");
-    assert_contains(&format!("the retry of {request}"), &expected, &retry(http, request).await);
+    assert_contains(&format!("the retry of {request}"), &expected, &retry(http, &request).await);
 }
 
 /// Deletes the fixture's webhook subscriptions. Otherwise the sync service would post to their URLs, where nothing listens.

@@ -128,7 +128,8 @@ async fn the_refund_of_an_edit_is_sent_once_without_lines() {
         let edited = shop.edit(order, edit.clone()).await;
         assert_eq!((edited["edits"].as_array().unwrap().len(), &edited["expiresAt"]), (1, &Value::Null));
     }
-    shop.edit(&first, json!({"editId": "e2", "lines": lines("B", 3)})).await;
+    let hold = shop.http.get(&format!("/orders/{first}")).await.body["holdId"].take();
+    shop.edit(&first, json!({"editId": "e2", "lines": lines("B", 3), "ifHoldId": hold})).await;
     shop.expect_refunds(&[(&first, "card", 150), (&second, "card", 150)]).await;
     for message in shop.sent().await {
         assert_eq!((&message["lines"], message.get("paymentId")), (&json!([]), None));

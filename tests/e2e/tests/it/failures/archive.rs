@@ -20,7 +20,7 @@ impl Archived {
         let mut cluster = Cluster::start_on_disk(3, &[]).await;
         let shop = Archiving::configure(&mut cluster).await;
         create(&shop.http, "S1", "A", 5).await;
-        let body = json!({"orderId": new_id("O"), "reference": "ann", "lines": [line("S1", "A", 1)]});
+        let body = json!({"orderId": new_id("O"), "reference": "ann", "fulfillment": "IMMEDIATE", "lines": [line("S1", "A", 1)]});
         let order = paid_order(&shop.http, body.clone()).await;
         shop.archive_all().await;
         Self { cluster, order, body }

@@ -6,7 +6,7 @@ use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 pub fn new_order() -> Value {
-    json!({"orderId": new_id("O"), "lines": [line("S1", "lamp", 1)]})
+    json!({"orderId": new_id("O"), "fulfillment": "IMMEDIATE", "lines": [line("S1", "lamp", 1)]})
 }
 
 fn payment() -> Value {

@@ -95,14 +95,14 @@ async fn sold_at_the_till(shop: &Shop) {
     let cart = shop.cart("lamp").await;
     shop.till_sells("lamp").await;
     shop.orders.post("/orders", json!({"fromHoldId": cart})).await.expect_problem(409, "insufficient_stock");
-    let confirm = shop.orders.post(&format!("/holds/{cart}/confirm"), json!({"ifShort": "REFUSE"})).await;
+    let confirm = shop.orders.post(&format!("/holds/{cart}/confirm"), json!({})).await;
     confirm.expect_problem(409, "insufficient_stock");
 
     let order = shop.place(json!({"fromHoldId": cart, "ifShort": "ACCEPT"})).await;
     shop.pay_in_vain(&order, "lamp-1", json!({}), "INSUFFICIENT_STOCK").await;
     assert_eq!(row(&shop.node, "S1", "lamp").await["onHand"], 0);
     assert_eq!(shop.pay(&order, "lamp-2", json!({"ifShort": "ACCEPT"})).await["status"], "PAID");
-    assert_eq!(row(&shop.node, "S1", "lamp").await["onHand"], -1);
+    assert_eq!(row(&shop.node, "S1", "lamp").await["available"], -1);
 }
 
 async fn recalled_or_blocked(shop: &Shop) {
@@ -126,16 +126,14 @@ async fn late_payment_from_another_store(shop: &Shop) {
     create(&shop.node, "S1", "fan", 1).await;
     put(&shop.node, "/groups/north", json!({"storeIds": ["S1", "S2"]})).await;
     let lines = json!([{"groupId": "north", "itemId": "fan", "qty": 1}]);
-    let order = shop
-        .place(json!({"fulfillment": "DEFERRED", "lines": lines, "rerouteGroupId": "north", "ttlSeconds": 1}))
-        .await;
+    let order = shop.place(json!({"lines": lines, "rerouteGroupId": "north", "ttlSeconds": 1})).await;
     create(&shop.node, "S2", "fan", 5).await;
     eventually("the order expires", || async {
         (shop.orders.get(&order).await.body["status"] == "EXPIRED").then_some(())
     })
     .await;
     shop.till_sells("fan").await;
-    let paid = shop.pay(&order, "fan", json!({"reacquire": true})).await;
+    let paid = shop.pay(&order, "fan", json!({})).await;
     assert_fields(&paid, json!({"status": "PAID", "payments": [{"status": "ACCEPTED"}]}));
     assert_eq!(row(&shop.node, "S2", "fan").await["committed"], 1);
 }
@@ -153,23 +151,24 @@ async fn basket_changed_in_another_tab(shop: &Shop) {
     let order = shop.place(json!({"fromHoldId": cart})).await;
     shop.pay_in_vain(&order, "kettle", json!({"holdId": cart, "expectedLines": priced}), "LINES_CHANGED")
         .await;
-    assert_eq!(row(&shop.node, "S1", "kettle").await["sold"], 0);
+    assert_eq!(row(&shop.node, "S1", "kettle").await["committed"], 0);
 }
 
 async fn reports_in_any_order(shop: &Shop) {
     create(&shop.node, "S1", "mug", 9).await;
     let order = shop.place(json!({"lines": [line("S1", "mug", 1)]})).await;
-    shop.pay(&order, "mug", json!({"merge": true})).await;
-    for mut report in [
+    shop.pay(&order, "mug", json!({})).await;
+    for report in [
         json!({"paymentId": "mug", "outcome": "FAILED"}),
         json!({"paymentId": "mug", "outcome": "SUCCEEDED", "amountMinor": 700, "currency": "EUR"}),
     ] {
-        shop.orders.post(&format!("{order}/payment"), report.clone()).await.expect(409);
-        report["merge"] = true.into();
+        let mut strict = report.clone();
+        strict["merge"] = false.into();
+        shop.orders.post(&format!("{order}/payment"), strict).await.expect(409);
         shop.post(&order, "payment", report).await;
     }
     let paid = json!({"status": "PAID", "payments": [{"status": "ACCEPTED", "amountMinor": 700}]});
-    assert_fields(&shop.pay(&order, "mug", json!({"merge": true})).await, paid);
+    assert_fields(&shop.pay(&order, "mug", json!({})).await, paid);
 }
 
 /// The first attempt fails after the amount has arrived, so the second has the amount and must still have the same key.
@@ -178,9 +177,9 @@ async fn amount_arrives_during_the_refund(shop: &Shop) {
     let attempts = async |count: usize| (shop.refunds_of(&order).concat().len() >= count).then_some(());
     shop.post(&order, "cancel", json!({})).await;
     shop.refunder.delay();
-    shop.pay(&order, "late", json!({"merge": true})).await;
+    shop.pay(&order, "late", json!({})).await;
     eventually("the refund is in flight", || attempts(1)).await;
-    let priced = json!({"merge": true, "amountMinor": 700, "currency": "EUR"});
+    let priced = json!({"amountMinor": 700, "currency": "EUR"});
     shop.pay(&order, "late", priced.clone()).await;
     shop.refunder.answer(504);
     eventually("the refund is retried", || attempts(2)).await;

@@ -91,7 +91,7 @@ impl Buyer {
     async fn place(&mut self, item: &'static str, qty: u64) -> Option<String> {
         let lines = json!([{"storeId": "S1", "itemId": item, "qty": qty}]);
         let (id, by_key) = (order_id(), self.order_number.is_multiple_of(3));
-        let body = if by_key { json!({"lines": lines}) } else { json!({"lines": lines, "orderId": id}) };
+        let body = json!({"fulfillment": "IMMEDIATE", "lines": lines, "orderId": (!by_key).then_some(&id)});
         let response =
             self.send_with_retries(Method::POST, "/orders", by_key.then_some(id.as_str()), &body).await;
         if response.status == 409 {
@@ -118,7 +118,9 @@ impl Buyer {
     /// Reports a payment's outcome once or twice, to simulate duplicate notifications.
     async fn pay(&mut self, id: &str, item: &'static str, qty: u64, outcome: &str) {
         let payment = format!("{outcome}-{id}");
-        let body = json!({"paymentId": payment, "outcome": outcome, "amountMinor": 5, "currency": "EUR"});
+        let body = json!({
+            "paymentId": payment, "outcome": outcome, "amountMinor": 5, "currency": "EUR", "expectedLines": [{"itemId": item, "qty": qty}],
+        });
         for _ in 0..=fastrand::usize(..2) {
             let response = self.post(&format!("/orders/{id}/payment"), body.clone()).await.expect(200);
             self.record(id, item, qty, &response.body);

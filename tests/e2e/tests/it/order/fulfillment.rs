@@ -185,7 +185,7 @@ async fn a_payment_for_replaced_lines_sells_nothing_and_is_refunded_whole() {
     assert_eq!(json!(refunder.asked()), json!({"p1": [whole]}));
 
     assert_eq!(pay("p2", &current).await["status"], "PAID");
-    assert_eq!(stock(&node).await, [2, 0, 0, 3]);
+    assert_eq!(stock(&node).await, [5, 3, 3, 0]);
     cluster.audit().await;
 }
 

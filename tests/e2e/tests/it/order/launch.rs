@@ -63,7 +63,10 @@ async fn concurrent_buyers_exceed_neither_their_limit_nor_the_stock() {
 
     assert_eq!(sold.len() as u64, 2 * UNITS_PER_STORE);
     for store in STORES {
-        assert_fields(&row(&node, store, "console").await, json!({"onHand": 0, "reserved": 0}));
+        assert_fields(
+            &row(&node, store, "console").await,
+            json!({"available": 0, "committed": UNITS_PER_STORE}),
+        );
     }
     for owner in bots.iter().chain(&people) {
         let bought = sold.iter().filter(|buyer| **buyer == owner).count() as u64;

@@ -1,6 +1,7 @@
 //! The order service.
 
 pub mod checkout;
+pub mod defaults;
 pub mod failures;
 pub mod fulfillment;
 pub mod launch;

@@ -47,7 +47,8 @@ async fn the_service_adds_a_default_ttl_and_relays_the_order_lifecycle() {
     let mut service = OrderService::start(&cluster, &["--order-ttl-seconds", "300"]).await;
     let (http, node) = (service.http(), cluster.leader_http().await);
 
-    let placed = http.post("/orders", json!({"lines": lines("A", 2)})).await.expect(201);
+    let placed =
+        http.post("/orders", json!({"fulfillment": "IMMEDIATE", "lines": lines("A", 4)})).await.expect(201);
     let expires_in_ms = placed.body["expiresInMs"].as_u64().unwrap();
     assert!((200_000..=300_000).contains(&expires_in_ms), "the service's default TTL applies: {placed:?}");
     assert_eq!(
@@ -64,7 +65,7 @@ async fn the_service_adds_a_default_ttl_and_relays_the_order_lifecycle() {
     assert_eq!(pay(&http, &id, "p1", "FAILED").await.expect(200).body["status"], "PLACED");
     assert_eq!(pay(&http, &id, "p2", "SUCCEEDED").await.expect(200).body["status"], "PAID");
     assert_eq!(pay(&http, &id, "p2", "SUCCEEDED").await.expect(200).header("idempotency-replayed"), "true");
-    pay(&http, &id, "p2", "FAILED").await.expect_problem(409, "payment_exists");
+    assert_eq!(pay(&http, &id, "p2", "FAILED").await.expect(200).body["status"], "PAID");
     assert_eq!(pay(&http, &id, "p1", "SUCCEEDED").await.expect(200).body["refundDue"], true);
     http.post(&format!("{path}/cancel"), json!({})).await.expect_problem(409, "order_conflict");
     assert_eq!(http.get(&path).await.expect(200).body, node.get(&path).await.expect(200).body);
@@ -108,7 +109,7 @@ async fn a_late_payment_reacquires_stock_or_is_refunded_according_to_the_policy(
 
     let id = expired_order(&selling.http(), "A", 3).await;
     let sold = pay(&selling.http(), &id, "p1", "SUCCEEDED").await.expect(200).body;
-    assert_eq!((&sold["status"], &row(&node, "A").await["sold"]), (&json!("PAID"), &json!(3)));
+    assert_eq!((&sold["status"], &row(&node, "A").await["committed"]), (&json!("PAID"), &json!(3)));
 
     let id = expired_order(&selling.http(), "A", 2).await;
     node.post("/inventory/S1/items/A/reserve", json!({"qty": 1})).await.expect(201);
@@ -173,7 +174,7 @@ async fn an_idempotency_key_deduplicates_concurrent_requests_to_two_services() {
         (&one.expect(200).body["status"], &two.expect(200).body["status"]),
         (&json!("PAID"), &json!("PAID"))
     );
-    assert_eq!(row(&node, "A").await["sold"], 2);
+    assert_eq!(row(&node, "A").await["committed"], 2);
     cluster.audit().await;
 }
 

@@ -189,7 +189,10 @@ async fn lists_have_only_the_callers_records_and_lines() {
     let mut orders = Vec::new();
     for stores in [&["S2"][..], &["S1"], &["S2"], &["S2", "S1"], &["S2"]] {
         let lines: Vec<Value> = stores.iter().map(|store| line(store, 1)).collect();
-        orders.push(created(admin.post("/orders", json!({"lines": lines})).await, "orderId"));
+        orders.push(created(
+            admin.post("/orders", json!({"fulfillment": "IMMEDIATE", "lines": lines})).await,
+            "orderId",
+        ));
     }
     for (path, list) in [("/holds", "holds"), ("/orders", "orders")] {
         forbidden(s1.get(&format!("{path}?storeId=S2")).await);

@@ -92,12 +92,13 @@ fn sale(event_id: &str) -> Value {
 async fn an_order_sells_once(archiving: &Archiving) {
     let http = &archiving.http;
     create(http, "S1", "order", 5).await;
-    let body = json!({"orderId": new_id("O"), "lines": [line("S1", "order", 1)]});
+    let body = json!({"orderId": new_id("O"), "fulfillment": "IMMEDIATE", "lines": [line("S1", "order", 1)]});
     let order = paid_order(http, body.clone()).await;
     assert_eq!(archiving.post("/orders", body.clone()).await.expect(200).body["status"], "PAID");
     let paid = archiving.post(&format!("{order}/payment"), payment()).await.expect(200).body;
     assert_fields(&paid, json!({"status": "PAID", "refundDue": false, "payments": [{"status": "ACCEPTED"}]}));
-    let other = json!({"orderId": body["orderId"], "lines": [line("S1", "order", 2)]});
+    let other =
+        json!({"orderId": body["orderId"], "fulfillment": "IMMEDIATE", "lines": [line("S1", "order", 2)]});
     archiving.post("/orders", other).await.expect_problem(409, "order_exists");
     assert_fields(&row(http, "S1", "order").await, json!({"onHand": 4, "reserved": 0, "sold": 1}));
 }
@@ -125,7 +126,7 @@ async fn a_late_payment_is_recorded(archiving: &Archiving) {
     create(http, "S1", "late", 5).await;
     let ids = [new_id("O"), new_id("O")];
     for id in &ids {
-        let body = json!({"orderId": id, "ttlSeconds": 1, "lines": [line("S1", "late", 1)]});
+        let body = json!({"orderId": id, "ttlSeconds": 1, "fulfillment": "IMMEDIATE", "lines": [line("S1", "late", 1)]});
         http.post("/orders", body).await.expect(201);
     }
     eventually("both orders expire", || async {
@@ -133,11 +134,11 @@ async fn a_late_payment_is_recorded(archiving: &Archiving) {
     })
     .await;
 
-    let refunded = archiving.post(&format!("/orders/{}/payment", ids[0]), payment()).await.expect(200).body;
+    let mut in_vain = payment();
+    in_vain["reacquire"] = json!(false);
+    let refunded = archiving.post(&format!("/orders/{}/payment", ids[0]), in_vain).await.expect(200).body;
     assert_fields(&refunded, json!({"status": "EXPIRED", "payments": [{"status": "REFUND_DUE"}]}));
-    let mut reacquire = payment();
-    reacquire["reacquire"] = json!(true);
-    let sold = archiving.post(&format!("/orders/{}/payment", ids[1]), reacquire).await.expect(200).body;
+    let sold = archiving.post(&format!("/orders/{}/payment", ids[1]), payment()).await.expect(200).body;
     assert_fields(&sold, json!({"status": "PAID", "refundDue": false}));
     assert_eq!(row(http, "S1", "late").await["sold"], 1);
 
@@ -153,7 +154,9 @@ async fn a_late_payment_is_recorded(archiving: &Archiving) {
 async fn a_return_cannot_exceed_its_order(archiving: &Archiving) {
     let http = &archiving.http;
     create(http, "S1", "return", 5).await;
-    let returns = paid_order(http, json!({"lines": [line("S1", "return", 3)]})).await + "/returns";
+    let returns = paid_order(http, json!({"fulfillment": "IMMEDIATE", "lines": [line("S1", "return", 3)]}))
+        .await
+        + "/returns";
     let return_body = |id: &str, qty: u64| json!({"returnId": id, "lines": [line("S1", "return", qty)]});
     for _ in 0..2 {
         assert_eq!(
@@ -282,7 +285,7 @@ async fn archived_orders_are_found_by_reference_and_only_by_callers_with_their_s
     let admin = &archiving.http;
     create(admin, "S1", "A", 10).await;
     create(admin, "S2", "A", 10).await;
-    let body = |store: &str, reference: &str| json!({"reference": reference, "lines": [line(store, "A", 1)]});
+    let body = |store: &str, reference: &str| json!({"reference": reference, "fulfillment": "IMMEDIATE", "lines": [line(store, "A", 1)]});
     let mut orders = Vec::new();
     for (store, is_paid) in [("S1", true), ("S2", true), ("S1", false), ("S2", true), ("S1", true)] {
         orders.push(if is_paid {
@@ -333,7 +336,7 @@ async fn the_order_service_serves_archived_orders() {
     create(&archiving.http, "S1", "A", 5).await;
     let service = OrderService::start(&cluster, &[]).await;
     let http = service.http();
-    let body = json!({"orderId": new_id("O"), "reference": "ann", "lines": [line("S1", "A", 1)]});
+    let body = json!({"orderId": new_id("O"), "reference": "ann", "fulfillment": "IMMEDIATE", "lines": [line("S1", "A", 1)]});
     let order = paid_order(&http, body.clone()).await;
     assert_eq!(
         archiving.after_archiving(http.post("/orders", body)).await.expect(200).body["status"],
@@ -399,7 +402,8 @@ async fn an_upgraded_cluster_archives_its_backlog() {
     let (_fixture, mut cluster) = upgraded_cluster().await;
     let http = cluster.http(0);
     create(&http, "S1", "upgraded", 5).await;
-    let body = json!({"orderId": new_id("O"), "lines": [line("S1", "upgraded", 1)]});
+    let body =
+        json!({"orderId": new_id("O"), "fulfillment": "IMMEDIATE", "lines": [line("S1", "upgraded", 1)]});
     paid_order(&http, body.clone()).await;
 
     let archiving = Archiving::configure(&mut cluster).await;

@@ -43,7 +43,7 @@ async fn trim_with(settings: Value) -> (u64, u64) {
     let archiving = Archiving::configure(&mut cluster).await;
     let (http, ledger) = (&archiving.http, cluster.nodes[0].dir.join("ledger"));
     create(http, "S1", "A", 1).await;
-    let order = paid_order(http, json!({"lines": [line("S1", "A", 1)]})).await;
+    let order = paid_order(http, json!({"fulfillment": "IMMEDIATE", "lines": [line("S1", "A", 1)]})).await;
     archiving.archive_all().await;
     fill_ledger(http, 4 * MIB).await;
     let (before, last) = (bytes_under(&ledger), status(http, "appliedSeq").await);

@@ -98,8 +98,7 @@ async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
     let coalescing = plain.with_coalescing();
     let hold = |qty: u64| {
         let id = HoldId::from_uuid(Uuid::now_v7());
-        let body =
-            json!({"holdId": id, "owner": "cart", "lines": [{"storeId": "S1", "itemId": "A", "qty": qty}]});
+        let body = json!({"holdId": id, "owner": "cart", "expires": false, "lines": [{"storeId": "S1", "itemId": "A", "qty": qty}]});
         (id, serde_json::from_value::<NewSourcedHold>(body).unwrap())
     };
     let (whole, released) = (HoldConfirmation::new(), ReleaseHold { lines: None, reason: None });

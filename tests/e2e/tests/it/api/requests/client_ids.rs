@@ -4,6 +4,7 @@ use futures_util::{StreamExt, TryStreamExt};
 use holdfast_api::{Adjustment, NewSku, Record, Reserve, Row, path_segment};
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::scenario::unicode::{create_row, hashed, ids, longest_id};
+use holdfast_kit::scenario::upgrade::finish_upgrade;
 use holdfast_kit::{Cli, Cluster, OrderService, Refunder, WAIT_LIMIT, eventually};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_sdk::{Client, FeedEvent, FeedFilter, Options};
@@ -70,7 +71,8 @@ async fn the_cli_accepts_ids_with_special_characters() {
 
 #[tokio::test]
 async fn the_order_service_relays_ids_and_refunds_any_payment() {
-    let cluster = Cluster::start(1).await;
+    // Below model version 11, any payment's id is its refund's key, and such refunds outlive the raise.
+    let mut cluster = Cluster::start_with(1, &["--hold-model-version"]).await;
     let refunder = Refunder::start(204).await;
     let service = OrderService::start(&cluster, &["--refund-url", &refunder.url]).await;
     let (node, http) = (cluster.http(0), service.http());
@@ -96,6 +98,12 @@ async fn the_order_service_relays_ids_and_refunds_any_payment() {
         let posted = eventually("the refund is posted", || async { refunder.asked().remove(key) }).await;
         assert_eq!(posted[0]["paymentId"], payment);
     }
+    finish_upgrade(&mut cluster).await;
+    let paid =
+        http.post(&path, json!({"paymentId": "Köln 8", "outcome": "SUCCEEDED"})).await.expect(200).body;
+    let key = paid["payments"][4]["idempotencyKey"].as_str().unwrap();
+    eventually("the refund is posted", || async { refunder.asked().remove(key) }).await;
+    assert!(key.len() <= 64 && key.is_ascii(), "{key}");
     eventually("the refunds are settled", || async {
         (node.get("/orders?status=REFUND_DUE").await.body["orders"] == json!([])).then_some(())
     })

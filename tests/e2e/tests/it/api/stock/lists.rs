@@ -39,7 +39,7 @@ fn transfer(from: &str, to: &str, item: &str) -> Value {
 }
 
 async fn find_holds(http: &Http) {
-    let hold = |store, item, ttl: Option<u64>| json!({"ttlSeconds": ttl, "lines": [line(store, item, 1)]});
+    let hold = |store, item, ttl: Option<u64>| json!({"ttlSeconds": ttl, "expires": ttl.is_some(), "lines": [line(store, item, 1)]});
     let bodies = [
         hold("S1", "A", None),
         hold("S1", "A", Some(9000)),

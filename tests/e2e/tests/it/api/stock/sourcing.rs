@@ -166,8 +166,8 @@ async fn retry_after_the_leader_is_killed(cluster: &mut Cluster) {
     create(&http, "E", "retried", 9).await;
     set_group(&http, "both", ["W", "E"]).await;
     let lines = json!([group_line("both", "retried", 2)]);
-    let by_id = json!({"orderId": new_id("O"), "fulfillment": "DEFERRED", "lines": lines});
-    let by_key = json!({"lines": lines});
+    let by_id = json!({"orderId": new_id("O"), "expires": false, "lines": lines});
+    let by_key = json!({"expires": false, "lines": lines});
     let order = http.post("/orders", by_id.clone()).await.expect(201).body;
     let hold = http.post_with_key("/holds", "cart", by_key.clone()).await.expect(201).body;
     assert_eq!([reserved_lines(&order), reserved_lines(&hold)].concat(), ["E/retried=2"; 2]);

@@ -149,7 +149,7 @@ async fn a_tills_fractions_are_booked_once_their_item_has_a_unit() {
 async fn only_a_conflicting_hand_over_has_a_notice_and_no_replay_removes_it() {
     let chain = Chain::start().await;
     let (shell, lines) = (&chain.shell, json!([{"storeId": "S1", "itemId": "A", "qty": 2}]));
-    let order = text_of(&shell.json("order place S1/A=2").await, "orderId");
+    let order = text_of(&shell.json("order place S1/A=2 --immediate").await, "orderId");
     shell.json(&format!("order pay {order} p1")).await;
     let hand_over = |id| event(id, "FULFILLMENT", json!({"orderId": order, "lines": lines}));
     assert_eq!(chain.report("S1", &[hand_over("first")]).await, ["APPLIED"]);
