@@ -204,8 +204,8 @@ fn a_list_with_too_many_commands_is_not_read_to_its_end() {
     let ticks = [&[codec::FORMAT, 252][..], &declared, &many].concat();
     let error = within(1, &ticks, codec::decode_fast::<WireBatch>).unwrap_err().to_string();
     assert!(error.contains(codec::TOO_MANY), "{error}");
-    let confirm = serde_json::json!({"op": "confirm", "holdId": HoldId::from_uuid(uuid::Uuid::from_u128(7))});
-    let json = serde_json::json!({"commands": vec![confirm; 3 * MAX_BATCH_COMMANDS]}).to_string();
+    let release = serde_json::json!({"op": "release", "holdId": HoldId::from_uuid(uuid::Uuid::from_u128(7))});
+    let json = serde_json::json!({"commands": vec![release; 3 * MAX_BATCH_COMMANDS]}).to_string();
     let error = within(4, json.as_bytes(), serde_json::from_slice::<BatchBody>).unwrap_err().to_string();
     assert!(error.contains(codec::TOO_MANY), "{error}");
 }

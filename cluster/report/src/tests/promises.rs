@@ -239,7 +239,7 @@ fn a_line_that_is_partly_handed_over_before_its_payment_is_kept_once() {
     let mut shop = Shop::new(9);
     shop.send(&json!({"op": "placeOrder", "orderId": ORDER, "fulfillment": "DEFERRED", "lines": mugs(3)}));
     shop.send(&event("s", "SALE", 0, json!({"itemId": "mug", "qty": 1, "orderReference": ORDER})));
-    shop.send(&json!({"op": "payOrder", "orderId": ORDER, "paymentId": "p", "outcome": "SUCCEEDED"}));
+    shop.send(&json!({"op": "payOrder", "orderId": ORDER, "paymentId": "p", "outcome": "SUCCEEDED", "merge": false}));
     assert_eq!(figures(&shop, 0).kept, 0);
     fulfil_rest(&mut shop);
     assert_eq!(kept_broken_moved(&shop), [[1, 0, 0]]);

@@ -31,7 +31,11 @@ impl ReleasedWrites {
         let lines = json!([{"storeId": "ARCHIVED", "itemId": "A", "qty": ORDERED}]);
         let sale = json!({"qty": SOLD, "eventId": "receipt-1", "occurredAt": "2100-01-01T00:00:00Z"});
         let requests = [
-            ("/orders".to_owned(), None, json!({"orderId": order, "lines": lines})),
+            (
+                "/orders".to_owned(),
+                None,
+                json!({"orderId": order, "fulfillment": "IMMEDIATE", "lines": lines}),
+            ),
             (format!("/orders/{order}/payment"), None, json!({"paymentId": "p1", "outcome": "SUCCEEDED"})),
             (format!("{ROW}/sale"), None, sale),
             (format!("{ROW}/adjust"), Some("adjustment-1"), json!({"delta": FOUND, "reason": "found"})),

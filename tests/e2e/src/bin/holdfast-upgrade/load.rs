@@ -145,7 +145,7 @@ impl Load {
     async fn order(&self) {
         let (service, order) = (std::slice::from_ref(&self.order), format!("O-{}", Uuid::now_v7()));
         let lines = json!([{"storeId": "S1", "itemId": self.ordered.item, "qty": 3}]);
-        post(service, "/orders", json!({"orderId": order, "lines": lines})).await;
+        post(service, "/orders", json!({"orderId": order, "fulfillment": "IMMEDIATE", "lines": lines})).await;
         let payment =
             json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 999, "currency": "EUR"});
         let paid = post(service, &format!("/orders/{order}/payment"), payment).await;
