@@ -202,7 +202,7 @@ impl<'a> Run<'a> {
         assert!(tail <= MAX_INDEX_LAG + (MAX_IN_FLIGHT as u64 + 2) * MAX_EVICTED_PER_ENTRY, "{bounds:?}");
         if is_idle {
             // An order with a refund due or held stays in memory, and so does its hold.
-            let refunds = stats.refunds_due + self.live.held_refund_count();
+            let refunds = self.count(OrderSelection::RefundDue, false) + self.live.held_refund_count();
             let most = self.limit_bytes.max(refunds * MAX_HOLD_BYTES);
             assert!(self.live.recent_history_bytes() <= most, "{stats:?}");
             assert!(stats.keys <= 4 && stats.events <= 4, "{stats:?}");
@@ -212,8 +212,15 @@ impl<'a> Run<'a> {
 
     /// The number of ended orders that stay in memory, outside the budget, because their payment is due.
     fn kept_unpaid(&self) -> u64 {
+        [OrderStatus::Fulfilled, OrderStatus::Paid]
+            .into_iter()
+            .map(|it| self.count(OrderSelection::Status(it), true))
+            .sum()
+    }
+
+    fn count(&self, selection: OrderSelection, payment_due: bool) -> u64 {
         let mut query = OrderQuery::default();
-        (query.selection, query.payment_due) = (OrderSelection::Status(OrderStatus::Fulfilled), true);
+        (query.selection, query.payment_due) = (selection, payment_due);
         self.live.scan_orders(&query, None, usize::MAX).items.len() as u64
     }
 

@@ -194,7 +194,10 @@ pub fn forced_edit(n: u64, lines: u64) -> Command {
     let new = (0..lines).map(|of| line(n % 2, of, 1).into()).collect();
     let edit = EditRequest::new(format!("E{n}").parse().unwrap(), HoldId::from_uuid(uuid(n)), new);
     let forced = (0..lines).map(|of| RowKey { store: store(n % 2), item: item(of) }).collect();
-    with(on_order(0, OrderAction::Edit(Box::new(edit))), |options| options.forced = forced)
+    let previous = (n > 1).then(|| HoldId::from_uuid(uuid(n - 1)));
+    with(on_order(0, OrderAction::Edit(Box::new(edit))), |options| {
+        (options.forced, options.if_hold) = (forced, previous);
+    })
 }
 
 pub fn atomic(commands: impl IntoIterator<Item = Command>) -> Vec<Command> {
