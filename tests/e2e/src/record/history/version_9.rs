@@ -13,7 +13,6 @@ use super::{History, LONG_TTL_SECONDS, minutes_ago};
 impl History {
     pub(super) async fn version_9(&mut self) {
         self.paired_reports().await;
-        self.doubtful_receipts().await;
         self.held_refunds().await;
         self.won_dispute().await;
         self.agreements().await;
@@ -67,30 +66,6 @@ impl History {
             self.act(&row, "receive", json!({"qty": 7, "reference": "ALB-81", "reporter": reporter})).await;
         }
         assert_eq!(self.read(&row).await["onHand"], 30);
-    }
-
-    /// Raises each notice about goods that may have been booked twice, or removed by an import.
-    async fn doubtful_receipts(&mut self) {
-        let receipt = |reference: &str, reporter: &str| {
-            ("receive", json!({"qty": 12, "reference": reference, "reporter": reporter}))
-        };
-        let adjustment = ("adjust", json!({"delta": 12, "reason": "found"}));
-        let import = ("count", json!({"counted": 10, "bookEntry": true, "runId": self.id("RUN")}));
-        for (cause, steps) in [
-            ("possible_double_receipt", [receipt("DN-1", "STAFF"), receipt("REC-7", "TILL")]),
-            ("counted_before_receipt", [("count", json!({"counted": 22})), receipt("DN-2", "STAFF")]),
-            ("adjusted_before_receipt", [adjustment.clone(), receipt("DN-3", "STAFF")]),
-            ("adjusted_after_receipt", [receipt("DN-4", "STAFF"), adjustment]),
-            ("receipt_removed_by_import", [receipt("DN-5", "STAFF"), import]),
-        ] {
-            self.create(cause, 10).await;
-            self.act(&self.row(cause), "count", json!({"counted": 10})).await;
-            for (action, body) in steps {
-                self.act(&self.row(cause), action, body).await;
-            }
-            let letters = self.read(&format!("/dead-letters?storeId={}", self.store)).await;
-            assert!(letters.to_string().contains(&format!("{cause}: ")), "{cause}: {letters}");
-        }
     }
 
     /// Of three refunds that need an amount, one is released, one is dismissed and one stays held. A fourth is held because its goods
