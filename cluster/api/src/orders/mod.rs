@@ -2,6 +2,7 @@
 
 mod filter;
 mod money;
+mod payments;
 mod progress;
 mod requests;
 mod responses;
@@ -9,6 +10,7 @@ pub(crate) mod routes;
 
 pub use filter::*;
 pub use money::*;
+pub use payments::*;
 pub use progress::*;
 pub use requests::*;
 pub use responses::*;

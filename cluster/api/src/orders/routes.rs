@@ -3,10 +3,9 @@
 use holdfast_model::OrderId;
 
 use super::money::{ChargebackReversal, NewChargeback, NewRefund, RefundDismissal, RefundRelease};
+use super::payments::{ReportPayment, ReportRefund};
 use super::progress::{CommitOrder, OrderPicks, RerouteOrder};
-use super::requests::{
-    CancelOrder, ExtendOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
-};
+use super::requests::{CancelOrder, ExtendOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn};
 use crate::wire::operation::operations;
 use crate::wire::route::{ANY_ROLE, READ, SELL, families};
 
