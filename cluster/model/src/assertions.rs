@@ -18,3 +18,11 @@ pub fn suspend_assertions() {
 pub fn are_checked() -> bool {
     cfg!(debug_assertions) && !ARE_SUSPENDED.get()
 }
+
+// These replace the standard macros in the whole crate, only so that they can be suspended.
+macro_rules! debug_assert {
+    ($($arguments:tt)*) => { if crate::assertions::are_checked() { std::debug_assert!($($arguments)*); } };
+}
+macro_rules! debug_assert_eq {
+    ($($arguments:tt)*) => { if crate::assertions::are_checked() { std::debug_assert_eq!($($arguments)*); } };
+}

@@ -10,34 +10,40 @@
 // Floating-point results can differ between processors, which would make members diverge.
 #![deny(clippy::float_arithmetic)]
 
+#[macro_use]
 mod assertions;
+
+mod admission;
+mod apply;
+mod audit;
 pub mod codec;
 mod collections;
-mod inventory;
+mod commands;
+mod dedup;
 #[cfg(feature = "planted-bugs")]
 pub mod planted;
+mod replay;
+mod snapshot;
+mod state;
+mod tables;
 mod types;
 mod version;
+mod wire;
 
+pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
 pub use assertions::suspend_assertions;
-pub use inventory::{
-    Admission, AgreementQuery, Audit, CappedTable, CatalogFilter, CompactReplay, CountQuery, Fetched,
-    Footprint, Frozen, FrozenCatalog, FrozenStore, History, HoldCursor, HoldFilter, Inventory,
-    LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListStart, ListValidator, MAX_CLOCK_STEP_MS,
-    MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability,
-    Piece, PieceReader, Replay, RerouteSearches, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot,
-    STOPPED_ITEM_SOLD, STRANDED_UNITS, Scan, ScopeCheck, SearchText, Stats, TransferFilter, Verdict,
-    Violation, is_same_name, name_key,
+pub use audit::compact::RowSlot;
+pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
+pub use commands::catalog::stop_sales::STOPPED_ITEM_SOLD;
+pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
+pub use state::{
+    AgreementQuery, CappedTable, CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor,
+    HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListStart, ListValidator,
+    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches,
+    ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck, SearchText, Stats, TransferFilter, is_same_name,
+    name_key,
 };
-pub use types::commands::action::Action;
-pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
-pub use types::commands::entry::{Applied, Entry, Request};
-pub use types::commands::key::{Key, fingerprint, notice_id};
-pub use types::commands::properties::{Effect, Properties, Target};
-pub use types::commands::qualified::{
-    CommandOptions, Qualified, TaggedOptions, share_scopes, split_requests,
-};
-pub use types::encoding::reply::{decode_replies, encode_replies};
+pub use tables::clock::MAX_CLOCK_STEP_MS;
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use types::ledger::links::{NEGATIVE_BALANCE, ReasonCode, SUPPLIER_RETURN, StatedCount, TaggedMovement};
 pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
@@ -132,3 +138,10 @@ pub use version::{
     ARCHIVE_VERSION, FULFILLMENT_VERSION, LOWEST_SERVED_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION,
     UNICODE_IDS_VERSION, VERSION_8, VERSION_9, VERSION_10,
 };
+pub use wire::action::Action;
+pub use wire::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
+pub use wire::encoding::reply::{decode_replies, encode_replies};
+pub use wire::entry::{Applied, Entry, Request};
+pub use wire::key::{Key, fingerprint, notice_id};
+pub use wire::properties::{Effect, Properties, Target};
+pub use wire::qualified::{CommandOptions, Qualified, TaggedOptions, share_scopes, split_requests};

@@ -1,8 +1,6 @@
 //! The vocabulary of the state machine: commands go in, and replies, views and ledger records come out. `inventory` uses these types,
 //! and they do not use it.
 
-pub mod commands;
-pub mod encoding;
 pub mod ledger;
 pub mod orders;
 pub mod replies;

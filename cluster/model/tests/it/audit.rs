@@ -1,6 +1,6 @@
 //! Audits a short history from every possible trim point of its ledger, and with corrupt records.
 
-#[path = "../../src/inventory/audit/tests/history.rs"]
+#[path = "../../src/audit/tests/history.rs"]
 mod history;
 
 use holdfast_model::{

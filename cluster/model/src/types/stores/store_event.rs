@@ -220,6 +220,6 @@ impl Command {
     pub(crate) fn voided_event(&self) -> Option<u128> {
         let Self::StoreEvent(void) = self.plain() else { return None };
         let StoreEventKind::Void { event } = &void.kind else { return None };
-        Some(crate::types::commands::key::event_id(&void.store, event))
+        Some(crate::wire::key::event_id(&void.store, event))
     }
 }

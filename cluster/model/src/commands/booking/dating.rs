@@ -1,0 +1,124 @@
+//! Places the movements of a command in their rows' timelines, so that the rule in `facts` holds for every command that moves goods.
+//!
+//! A handler books its movements as usual. They are dated afterwards, and each that the row's latest count already includes is
+//! cancelled by a correction.
+
+use super::live_row::LiveRow;
+use crate::commands::{Attribution, Step};
+use crate::tables::{RowSlot, Undo};
+use crate::types::ledger::movement::ALREADY_COUNTED;
+use crate::{Cause, EventId, FactCause, Inventory, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis};
+
+impl Inventory {
+    /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
+    pub(crate) fn date_movements(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        event: Option<&EventId>,
+        occurred_at: UtcMillis,
+    ) {
+        let occurred_at = Some(occurred_at).filter(|time| *time <= self.clock.utc().0);
+        self.date_movements_at(step, first, event, occurred_at);
+    }
+
+    /// Like [`Self::date_movements`], for a time that has been accepted. It stands even if the clock has stepped back since.
+    pub(crate) fn date_movements_at(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        event: Option<&EventId>,
+        occurred_at: Option<UtcMillis>,
+    ) {
+        if occurred_at.is_none() && event.is_none() {
+            return;
+        }
+        for position in first..step.records.len() {
+            let Record::Movement(movement) = &mut step.records[position] else { continue };
+            let (seq, delta) = (movement.seq, movement.goods_moved());
+            let Some(ix) = self
+                .find_live_row(&movement.store, &movement.item)
+                .filter(|_| delta != 0 && movement.reversal().is_none())
+            else {
+                continue;
+            };
+            movement.set_fact(self.fact_cause(ix.slot(), event, occurred_at));
+            let Some(time) = occurred_at else { continue };
+            let is_counted = self.is_counted(ix.slot(), time);
+            #[cfg(feature = "planted-bugs")]
+            let is_counted = is_counted
+                && !(movement.kind == MovementKind::Confirmed
+                    && crate::planted::is(crate::planted::Bug::LateFulfillmentSubtractedAfterCount));
+            let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
+            self.note_change(ix.slot(), seq, time, delta);
+            if is_counted {
+                let by = Attribution {
+                    actor: actor.as_ref(),
+                    reference: reference.as_ref(),
+                    ..Attribution::default()
+                };
+                self.cancel_counted_movement(step, by, (ix, seq), delta, time);
+            }
+        }
+    }
+
+    /// The event and time for the next movement of row `ix`. Call it before [`Self::note_change`].
+    pub(crate) fn fact_cause(
+        &self,
+        ix: RowSlot,
+        event: Option<&EventId>,
+        occurred_at: Option<UtcMillis>,
+    ) -> FactCause {
+        let newest_before = occurred_at.and_then(|_| self.timeline.of_row(ix).newest_stated);
+        FactCause::new(event.cloned(), occurred_at, None, newest_before)
+    }
+
+    /// Whether the row's latest count includes a change that occurred at `time`.
+    pub(crate) fn is_counted(&self, ix: RowSlot, time: UtcMillis) -> bool {
+        self.latest_count(ix).is_some_and(|count| time <= count.utc(self.clock.utc()))
+    }
+
+    /// Records that movement `seq` changed the goods of row `ix` at a stated time.
+    pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
+        debug_assert!(delta != 0, "the timeline has only changes of goods");
+        debug_assert!(seq.0 <= self.rows.get(ix).last_seq, "a movement is booked before it is dated");
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        let row = (ix, self.row_names(ix));
+        self.timeline.push_change(&mut self.sums.keys, row, seq, time, delta);
+    }
+
+    /// Books the correction for a change of `delta` that occurred at `time`, and that the row's latest count already includes. The
+    /// change cannot be refused any more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
+    pub(crate) fn cancel_counted(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        delta: i64,
+        time: UtcMillis,
+    ) {
+        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix.slot()).last_seq)), delta, time);
+    }
+
+    /// Like [`Self::cancel_counted`], for movement `seq`, which need not be the row's latest.
+    fn cancel_counted_movement(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (ix, seq): (LiveRow, Seq),
+        delta: i64,
+        time: UtcMillis,
+    ) {
+        self.materialise_for_late_fact(step, ix, time);
+        if self
+            .check_overflow(ix.slot(), -delta, (self.rows.get(ix.slot()).counted - delta).unsigned_abs())
+            .is_ok()
+        {
+            let reason = Reason::new(ALREADY_COUNTED).ok();
+            let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::AlreadyCounted), ..by };
+            self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
+            self.tag_last(step, |tagged| tagged.corrects = Some(seq));
+            self.restore_preorders(step, ix.slot(), seq);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! Records what an undoable command of a run replaces.
+
+use crate::{Action, Command, Inventory, LetterBody, Recorded, RunChange, RunId, codec};
+
+impl Inventory {
+    /// Starts the record of a command that sets a row's settings or a catalog entry.
+    #[cold]
+    pub(crate) fn begin_change(&self, command: &Command) -> Option<RunChange> {
+        let (store, item) = match command.plain() {
+            Command::SetPolicy { store, item, .. }
+            | Command::SetLowStock { store, item, .. }
+            | Command::RetireSku { store, item, remove: false }
+            | Command::ReactivateSku { store, item } => (Some(store), item),
+            Command::PutCatalogItem(entry) => (None, &entry.item),
+            Command::DeleteCatalogItem { item } => (None, item),
+            Command::Action(action) => match &**action {
+                Action::SetStopSale { item, .. } => (None, self.final_id(item)),
+                _ => return None,
+            },
+            _ => return None,
+        };
+        let before = self.recorded(store, item);
+        Some(RunChange {
+            store: store.cloned(),
+            item: Some(item.clone()),
+            before,
+            after: Recorded::default(),
+        })
+    }
+
+    /// Appends the record to those of `run`, unless the command has changed nothing.
+    #[cold]
+    pub(crate) fn finish_change(&mut self, run: RunId, mut change: RunChange) {
+        let Some(item) = &change.item else { return };
+        change.after = self.recorded(change.store.as_ref(), item);
+        if change.after == change.before {
+            return;
+        }
+        if let (Some((_, before)), Some((_, after))) = (&mut change.before.entry, &mut change.after.entry) {
+            before.drop_shared_costs(after);
+        }
+        let number = self.run_change_count(run) + 1;
+        let encoded = LetterBody::new(codec::encode(&change));
+        self.recent_mut().run_changes().set((run, number), encoded);
+        self.recent_mut().run_change_counts().set(run, number);
+    }
+}

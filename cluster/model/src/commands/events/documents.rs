@@ -1,0 +1,88 @@
+//! Books the goods of a report that no order or transfer takes. A block may still have those that were thrown away.
+
+use super::store_events::{WASTE, plain_movement};
+use crate::commands::booking::step::ArrivalChange;
+use crate::commands::op::Timing;
+use crate::commands::op::lines::{MergedLine, part_of};
+use crate::commands::{Attribution, RowName, Step};
+use crate::tables::HoldSlot;
+use crate::tables::recent::events::{EventKind, Report};
+use crate::{EventId, HoldId, HoldKind, Inventory, Line, Original, Reason, Refusal, UtcMillis};
+
+impl Inventory {
+    pub(crate) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
+        self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block)
+    }
+
+    /// Books `lines` of a report at `time`, and returns their movements. One that `has_waited` cannot be refused any more.
+    pub(crate) fn book_unfiled(
+        &mut self,
+        step: &mut Step,
+        report: &Report,
+        lines: &[Line],
+        time: Option<UtcMillis>,
+        has_waited: bool,
+    ) -> Result<Vec<Original>, Refusal> {
+        let first = step.records.len();
+        let block =
+            if let EventKind::Waste(Some(block)) = report.what { self.named_block(block) } else { None };
+        let timing = Timing::Fact { occurred_at: time.unwrap_or(self.clock.utc().0) };
+        let mut rest = Vec::new();
+        for line in lines {
+            let on_block = block.zip(self.row_slot(&line.store, &line.item));
+            let mut qty =
+                on_block.map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(line.qty.get()));
+            if let Some(ix) = block.filter(|_| qty > 0)
+                && let Err(refusal) =
+                    self.write_off(step, report.by(), ix, Some(&[MergedLine { line, qty }]), timing)
+            {
+                if !has_waited && step.records.len() == first {
+                    return Err(refusal);
+                }
+                qty = 0;
+            }
+            rest.extend(part_of(line, line.qty.get() - qty));
+        }
+        let waste = Reason::new(WASTE).ok().filter(|_| matches!(report.what, EventKind::Waste(_)));
+        let by = Attribution { reason: report.reason.as_ref().or(waste.as_ref()), ..report.by() };
+        self.book_plain(step, by, &report.what, rest);
+        self.date_movements_at(step, first, report.event.as_ref(), time);
+        Ok(self.originals_in(step, first, self.clock.last_seq))
+    }
+
+    /// Books goods without a document. A report is checked when it arrives. If its row has reached the largest total by the time that
+    /// it takes over from another, its units are left to the next count.
+    pub(crate) fn book_plain(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        what: &EventKind,
+        lines: Vec<Line>,
+    ) {
+        for Line { store, item, qty } in &self.without_kits(lines).unwrap_or_default() {
+            let (kind, qty, cause) = plain_movement(what, qty.get());
+            let row = self.row_or_create(step, by, RowName { store, item });
+            if self.check_bookable(row.slot(), kind, qty).is_ok() {
+                if matches!(what, EventKind::Adjustment { is_gain: true }) && self.rules().filed_reports {
+                    step.arrival_changes
+                        .push((row.slot(), ArrivalChange::Gain { record: step.records.len() }));
+                }
+                self.book(step, by, row, (kind, qty, cause));
+                if matches!(what, EventKind::Adjustment { .. }) {
+                    self.tag_last(step, |tagged| tagged.corrects_books = true);
+                }
+            }
+        }
+    }
+}
+
+/// An id for an order's fulfillment, return or edit: the event's id, unless the order has used it. Event ids are unique only within a store.
+pub fn unused_id<T, E>(
+    event: Option<&EventId>,
+    new: impl Fn(String) -> Result<T, E>,
+    is_used: impl Fn(&T) -> bool,
+) -> T {
+    let texts =
+        event.iter().map(ToString::to_string).chain((1_u64..).map(|number| format!("event-{number}")));
+    texts.filter_map(|text| new(text).ok()).find(|id| !is_used(id)).expect("the numbers do not end")
+}

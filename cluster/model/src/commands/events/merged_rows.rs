@@ -1,0 +1,34 @@
+//! Reverses a movement whose row has been merged since. The reversal is booked on the row that has its goods now.
+
+use crate::commands::Step;
+use crate::commands::booking::live_row::LiveRow;
+use crate::{Inventory, MergeBalances, MovementKind, Original, RowKey};
+
+impl Inventory {
+    /// The leader cannot search a removed row for an earlier reversal, and only within the event window is the state sure to
+    /// remember one. A count cannot be withdrawn, because that needs the history of its row.
+    pub(super) fn merged_row_of(&self, original: &Original) -> Option<LiveRow> {
+        let RowKey { store, item } = &original.row;
+        let oldest = self.clock.utc().0.0.saturating_sub_unsigned(self.config.event_window_ms);
+        let can_follow = original.kind != MovementKind::Counted && original.committed_at.0 >= oldest;
+        self.merges_of(store, item).next().filter(|_| can_follow)?;
+        self.find_live_row(store, &self.stocked_as(store, item))
+    }
+
+    /// Whether a merge has kept its target's balance, which the movements of `row` have then never changed.
+    pub(super) fn was_balance_dropped(&self, row: &RowKey) -> bool {
+        self.merges_of(&row.store, &row.item).any(|merge| merge.balances == Some(MergeBalances::Keep))
+    }
+
+    /// Follows the booking of a reversal on row `ix`. If the original was on another row, the audit must not expect it in these totals.
+    pub(super) fn account_for_merged_reversal(&mut self, step: &mut Step, ix: LiveRow, original: &Original) {
+        let row = self.rows.get(ix.slot());
+        if original.row_number == Some(row.number.get()) {
+            return;
+        }
+        self.tag_last(step, |tagged| tagged.corrects_merged_row = true);
+        if matches!(original.kind, MovementKind::TransferIn | MovementKind::TransferOut) {
+            self.change_sums(row.item, |sums| sums.net_out += i128::from(original.delta));
+        }
+    }
+}

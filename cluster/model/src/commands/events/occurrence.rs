@@ -1,0 +1,133 @@
+//! Remembers when a document's steps occurred where a late report may depend on that, and decides from which store's hand-over the
+//! units of a return come.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::commands::Step;
+use crate::tables::OrderSlot;
+use crate::{
+    Inventory, ItemId, Line, OrderEventKind, Quantity, Record, Return, RowKey, Seq, StoreId, UtcMillis,
+};
+
+/// The units that have left a row with an order and not come back.
+#[derive(Default)]
+struct Outstanding {
+    units: u64,
+    /// How many of them left after the return that is being attributed.
+    later: u64,
+}
+
+type Origins = BTreeMap<ItemId, BTreeMap<StoreId, Outstanding>>;
+
+impl Inventory {
+    /// Notes the time of the payment or the fulfillment in `step.records[first..]`.
+    pub(crate) fn note_occurrence(&mut self, step: &Step, first: usize, occurred_at: UtcMillis) {
+        if !self.rules().pending_matches || occurred_at > self.clock.utc().0 {
+            return;
+        }
+        for record in &step.records[first..] {
+            let Record::Order(event) = record else { continue };
+            let Some(ix) = self.orders.find(event.order) else {
+                debug_assert!(false, "an order stays in memory during its command");
+                continue;
+            };
+            if event.kind == OrderEventKind::Fulfilled {
+                self.note_part(ix, event.seq, occurred_at);
+            } else if event.kind == OrderEventKind::Paid && !self.orders.get(ix).is_deferred() {
+                let owner = self.owner_of_order(ix);
+                self.recent_mut().payment_times().set_for(owner, event.order, occurred_at);
+            }
+        }
+    }
+
+    /// Notes the time of a fulfillment, or of a return that does not say where its units left, by its order event.
+    pub(crate) fn note_part(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
+        if self.has_split_item(ix) {
+            let owner = self.owner_of_order(ix);
+            self.recent_mut().part_times().set_for(owner, event, occurred_at);
+        }
+        if self.has_split_item(ix) || self.orders.get(ix).tagged.has_early_returns {
+            self.review_returns(ix);
+        }
+    }
+
+    /// Whether an order takes some item from several stores.
+    fn has_split_item(&self, ix: OrderSlot) -> bool {
+        let mut items = BTreeSet::new();
+        !self.holds.get(self.hold_of(ix)).lines.iter().all(|line| items.insert(self.rows.get(line.row).item))
+    }
+
+    /// Brings an order's returns in line with its fulfillments. No goods move.
+    pub(crate) fn review_returns(&mut self, ix: OrderSlot) {
+        let returns = self.attributed_returns(ix);
+        if returns != self.orders.get(ix).returns() {
+            self.change_order(ix, |order| order.detail.get_or_insert_default().returns = returns);
+        }
+        let has_early_returns = self.has_early_returns(self.orders.get(ix).id);
+        if has_early_returns != self.orders.get(ix).tagged.has_early_returns {
+            self.change_order(ix, |order| order.tagged.has_early_returns = has_early_returns);
+        }
+    }
+
+    /// An order's returns as they would be if the parts with a noted time had arrived in the order in which they occurred.
+    fn attributed_returns(&self, ix: OrderSlot) -> Vec<Return> {
+        let (order, mut origins) = (self.orders.get(ix), Origins::new());
+        let mut returns = order.returns().to_vec();
+        if returns.is_empty() {
+            return returns;
+        }
+        for line in self.holds.get(self.hold_of(ix)).lines.iter() {
+            let RowKey { store, item } = self.row_key(line.row);
+            origins.entry(item).or_default().insert(store, Outstanding { units: line.confirmed, later: 0 });
+        }
+        let (time_of, mut inferred) = (|seq| self.recent.part_times().get(seq).copied(), BTreeMap::new());
+        for part in &mut returns {
+            match time_of(part.seq) {
+                Some(time) => _ = inferred.insert((time, part.id.clone()), part),
+                None => change(&mut origins, &part.lines, |it, qty| it.units = it.units.saturating_sub(qty)),
+            }
+        }
+        let mut later =
+            Vec::from_iter(order.fulfillments().iter().filter_map(|it| Some((time_of(it.seq)?, &it.lines))));
+        later.sort_by_key(|&(time, _)| std::cmp::Reverse(time));
+        for (_, lines) in &later {
+            change(&mut origins, lines, |it, qty| it.later += qty);
+        }
+        for ((time, _), part) in inferred {
+            while let Some((_, lines)) = later.pop_if(|(left_at, _)| *left_at <= time) {
+                change(&mut origins, lines, |it, qty| it.later -= qty);
+            }
+            let by_item = part.lines.chunk_by(|one, next| one.item == next.item);
+            part.lines = by_item.flat_map(|lines| attribute(&mut origins, lines, part.to.as_ref())).collect();
+        }
+        returns
+    }
+}
+
+fn change(origins: &mut Origins, lines: &[Line], by: impl Fn(&mut Outstanding, u64)) {
+    for Line { store, item, qty } in lines {
+        by(origins.entry(item.clone()).or_default().entry(store.clone()).or_default(), qty.get());
+    }
+}
+
+/// Divides the returned `lines` of one item among stores. Units that had left by then come first, and among those the ones of the
+/// store `to` which they came back. Units without any hand-over stay where they are.
+fn attribute(origins: &mut Origins, lines: &[Line], to: Option<&StoreId>) -> Vec<Line> {
+    let (item, mut rest) = (&lines[0].item, lines.iter().map(|line| line.qty.get()).sum::<u64>());
+    debug_assert!(lines.iter().all(|line| line.item == *item), "the lines are of one item");
+    let (stores, mut taken) = (origins.entry(item.clone()).or_default(), BTreeMap::<StoreId, u64>::new());
+    for (had_left, is_own) in [(true, true), (true, false), (false, true), (false, false)] {
+        for (store, out) in stores.iter_mut().filter(|(store, _)| (Some(*store) == to) == is_own) {
+            let qty = rest.min(out.units.saturating_sub(if had_left { out.later } else { 0 }));
+            if qty > 0 {
+                (rest, out.units) = (rest - qty, out.units - qty);
+                *taken.entry(store.clone()).or_default() += qty;
+            }
+        }
+    }
+    *taken.entry(lines[0].store.clone()).or_default() += rest;
+    let line = |(store, qty)| Some(Line { store, item: item.clone(), qty: Quantity::new(qty).ok()? });
+    let mut lines = Vec::from_iter(taken.into_iter().filter_map(line));
+    lines.sort_by_key(|line| Some(&line.store) != to);
+    lines
+}

@@ -1,0 +1,228 @@
+//! Turns what a store has sent, or what the ledger has of it, into a [`Report`] that can be booked again later.
+
+use crate::commands::{Attribution, Step};
+use crate::tables::TrackedEvent;
+use crate::tables::recent::events::{EventKind, Report, Sender};
+use crate::types::ledger::reversal::Document;
+use crate::types::stores::fact::FactRef;
+use crate::wire::key::event_id;
+use crate::{
+    Actor, Code, Event, EventId, FactKind, Inventory, ItemId, ItemRef, Line, Movement, MovementKind,
+    Original, Quantity, ReasonCode, ReceiptKind, Refusal, Seq, StatedCount, StoreEvent, StoreEventKind,
+    StoreId,
+};
+
+impl Report {
+    pub fn new(store: &StoreId, event: Option<&Event>, by: Attribution<'_>, what: EventKind) -> Self {
+        Self {
+            store: store.clone(),
+            event: event.map(|event| event.id.clone()),
+            occurred_at: event.map(|event| event.occurred_at),
+            what,
+            goods: Vec::new(),
+            actor: by.actor.cloned(),
+            reason: by.reason.cloned(),
+            reference: by.reference.cloned(),
+            reporter: by.reporter.map_or(Sender::Document, Sender::Stated),
+            is_store_assumed: false,
+        }
+    }
+
+    /// The report that has booked `originals`, or `None` if they do not say enough.
+    pub(super) fn of_originals(
+        event: &EventId,
+        actor: Option<&Actor>,
+        originals: &[Original],
+    ) -> Option<Self> {
+        let first = originals.first()?;
+        let mut occurred_at = first.occurred_at.or(Some(first.committed_at));
+        let what = match (first.kind, first.document) {
+            (MovementKind::Confirmed, Some(Document::Order(order))) => EventKind::Sale(Some(order)),
+            (MovementKind::Received, Some(Document::Order(order))) => EventKind::Return(Some(order)),
+            (MovementKind::Received | MovementKind::TransferIn, Some(Document::Transfer(id))) => {
+                EventKind::Delivery(Some(id))
+            }
+            (MovementKind::WrittenOff, Some(Document::Hold(block))) => EventKind::Waste(Some(block)),
+            (MovementKind::Sold, _) => EventKind::Sale(None),
+            (MovementKind::Received, _) if first.tagged.is_return => EventKind::Return(None),
+            (MovementKind::Received, _) => EventKind::Delivery(None),
+            (MovementKind::Adjusted, _) if first.tagged.corrects_books => {
+                EventKind::Adjustment { is_gain: first.delta > 0 }
+            }
+            (MovementKind::Adjusted, _) => EventKind::Waste(None),
+            (MovementKind::Counted, _) => {
+                let StatedCount { counted, time, .. } = first.tagged.count?;
+                let (stated, as_of_seq, seq_is_last_seen) = time.as_stated();
+                occurred_at = stated;
+                EventKind::Count { item: first.row.item.clone(), counted, as_of_seq, seq_is_last_seen }
+            }
+            _ => return None,
+        };
+        let (reason, reference) = (first.tagged.reason.clone(), first.tagged.reference.clone());
+        Some(Self {
+            store: first.row.store.clone(),
+            event: Some(event.clone()),
+            occurred_at,
+            what,
+            goods: standing_goods(originals),
+            actor: actor.cloned(),
+            reason,
+            reference,
+            reporter: Sender::Document,
+            is_store_assumed: false,
+        })
+    }
+
+    pub fn by(&self) -> Attribution<'_> {
+        let code = matches!(self.what, EventKind::Waste(_)).then_some(ReasonCode::Waste);
+        Attribution {
+            actor: self.actor.as_ref(),
+            reason: self.reason.as_ref(),
+            reference: self.reference.as_ref(),
+            code,
+            recorded_reporter: if let Sender::Stated(reporter) = self.reporter {
+                Some(reporter)
+            } else {
+                None
+            },
+            ..Attribution::default()
+        }
+    }
+
+    pub fn lines(&self) -> Vec<Line> {
+        self.goods
+            .iter()
+            .map(|(item, qty)| Line { store: self.store.clone(), item: item.clone(), qty: *qty })
+            .collect()
+    }
+}
+
+/// The goods of those `originals` that have not been reversed.
+fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
+    let standing = originals.iter().filter(|it| !it.is_reversed);
+    standing
+        .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
+        .collect()
+}
+
+impl Inventory {
+    pub(crate) fn report_of_fact(
+        &self,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        seq_is_last_seen: bool,
+    ) -> Result<Report, Refusal> {
+        let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
+        let (what, qty) = match fact.kind {
+            FactKind::Sale(qty) => (EventKind::Sale(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Delivery) => (EventKind::Delivery(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Return) => (EventKind::Return(None), Some(qty)),
+            FactKind::Count { counted, as_of_seq } => {
+                let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
+                (EventKind::Count { item, counted, as_of_seq, seq_is_last_seen }, None)
+            }
+        };
+        let goods = qty.map_or(Ok(Vec::new()), |qty| {
+            self.goods_of(&fact.item.clone().into(), qty, rule, fact.occurred_at, None)
+        })?;
+        let goods = self.tracked_goods(fact.store, goods, false);
+        let mut report = Report::new(fact.store, fact.event, by, what);
+        if self.rules().row_receipts_pair
+            && (&report.what, report.reporter) == (&EventKind::Delivery(None), Sender::Document)
+            && (fact.event.is_none() || by.is_row_receipt)
+        {
+            report.reporter = Sender::Row;
+        }
+        Ok(self.with_named_order(by, Report { goods, occurred_at: fact.occurred_at, ..report }))
+    }
+
+    pub(super) fn report_of_event(
+        &self,
+        by: Attribution<'_>,
+        event: &StoreEvent,
+        seq_is_last_seen: bool,
+    ) -> Result<Report, Refusal> {
+        let (what, order) = match event.kind {
+            StoreEventKind::Fulfillment { order, .. } => (EventKind::Sale(Some(order)), Some(order)),
+            StoreEventKind::Return { order, .. } => (EventKind::Return(Some(order)), Some(order)),
+            StoreEventKind::TakeBack { .. } => (EventKind::Return(None), None),
+            StoreEventKind::Substitution { .. } => (EventKind::Sale(None), None),
+            StoreEventKind::Receipt { transfer, .. } => (EventKind::Delivery(Some(transfer)), None),
+            StoreEventKind::Waste { block, .. } => (EventKind::Waste(block), None),
+            StoreEventKind::Adjustment { is_gain, .. } => (EventKind::Adjustment { is_gain }, None),
+            StoreEventKind::Void { event: ref voided } => {
+                (EventKind::Void(event_id(&event.store, voided), None), None)
+            }
+            StoreEventKind::Scan { ref code, kind } => {
+                let (item, kind) = self.resolve_scan(by, event, code, kind)?;
+                return self.report_of_fact(by, &scanned_fact(event, &item, kind), seq_is_last_seen);
+            }
+        };
+        let mut report = Report::new(&event.store, Some(&event.event), by, what);
+        let rule = self.qty_rule(by.qty_counts, event.kind.qty_rule());
+        for (named, qty) in event.items() {
+            let goods = self.goods_of(named, qty, rule, report.occurred_at, order)?;
+            report.goods.extend(self.tracked_goods(&event.store, goods, event.document().is_some()));
+        }
+        if let StoreEventKind::TakeBack { order, .. } = &event.kind {
+            let found = self.order_taken_back(&report, order);
+            report.what = EventKind::Return(found);
+            // Without its order there is nothing to pair it with, and the form of the request decides its conflict.
+            report.reporter = found.and(by.reporter).map_or(Sender::Staff, Sender::Stated);
+            report.reference.get_or_insert_with(|| order.clone());
+        }
+        Ok(report)
+    }
+
+    /// The goods for which an event stands, whichever report has booked them.
+    pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
+        let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
+        let unbooked =
+            prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));
+        standing_goods(&event.booked).into_iter().chain(unbooked.map(|line| (line.item, line.qty))).collect()
+    }
+
+    /// The item that was scanned, and what happened in units of it.
+    pub(super) fn resolve_scan(
+        &self,
+        by: Attribution<'_>,
+        event: &StoreEvent,
+        code: &Code,
+        kind: FactKind,
+    ) -> Result<(ItemId, FactKind), Refusal> {
+        let found = self.resolve(&ItemRef::Code(code.clone()), Some(event.event.occurred_at))?;
+        let rule = self.qty_rule(by.qty_counts, kind.qty_rule());
+        let units = |stated| self.units_of(found.clone(), stated, rule).map(|(_, units)| units);
+        let times = |qty: Quantity| {
+            Quantity::new(units(qty.get())?).map_err(|_| Refusal::QuantityOutOfRange { row: None })
+        };
+        let kind = match kind {
+            FactKind::Sale(qty) => FactKind::Sale(times(qty)?),
+            FactKind::Receipt(qty, kind) => FactKind::Receipt(times(qty)?, kind),
+            FactKind::Count { counted, as_of_seq } => FactKind::Count { counted: units(counted)?, as_of_seq },
+        };
+        Ok((found.item, kind))
+    }
+
+    /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
+    pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
+        let original = |movement: &Movement| {
+            let row = self.find_row(&movement.store, &movement.item);
+            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
+        };
+        step.moved_goods(first, last).map(original).collect()
+    }
+}
+
+pub(super) fn scanned_fact<'a>(event: &'a StoreEvent, item: &'a ItemId, kind: FactKind) -> FactRef<'a> {
+    FactRef {
+        store: &event.store,
+        item,
+        kind,
+        occurred_at: Some(event.event.occurred_at),
+        event: Some(&event.event),
+        reason: event.reason.as_ref(),
+        reference: event.reference.as_ref(),
+        lookup: event.count_lookup.as_ref(),
+    }
+}

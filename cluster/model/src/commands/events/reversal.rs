@@ -1,0 +1,316 @@
+//! Reverses movements that never happened, for [`crate::Command::Reverse`] and for a store's void. `reopening` has what a reversal
+//! does to the hold, order or transfer.
+//!
+//! A reversal occurs at the time of its original, so a later count absorbs both. The table of store events remembers which movements
+//! are reversed, and which events were voided before they arrived.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::reopening::{Reopening, Returnable};
+use crate::commands::booking::live_row::LiveRow;
+use crate::commands::op::content::hash_of;
+use crate::commands::rows::stock::out_of_range;
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::dedup::StoredOutcome;
+use crate::tables::{Row, RowSlot, Undo};
+use crate::types::ledger::reversal::{CountWithdrawal, Document};
+use crate::wire::key::reversal_id;
+use crate::{
+    Cause, EventId, Inventory, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal,
+    Reversal, ReversalLookup, Reverse,
+};
+
+/// What becomes of the reversal of a fulfillment whose units have been returned.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnReturned {
+    Refuse,
+    /// Only the goods are put back.
+    LeaveOrder,
+    Reopen,
+}
+
+/// A movement that can be reversed.
+pub struct Planned<'a> {
+    pub original: &'a Original,
+    pub row: LiveRow,
+    pub reopening: Reopening,
+}
+
+impl Inventory {
+    pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
+        let originals = match &request.lookup {
+            Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
+            Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
+            Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
+        };
+        if let Some(decision) = self.reverse_filed(step, by, request, originals) {
+            return decision;
+        }
+        let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
+        let content = hash_of(&request.reason);
+        // The event has been booked again since the look-up.
+        if self.recent.rebooked(request.seq).is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
+        {
+            return Err(Refusal::StaleLookup);
+        }
+        if self
+            .recent
+            .event_with(request.seq)
+            .is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty())
+        {
+            return Err(irreversible(Irreversible::SoldAtPayment));
+        }
+        if let Some(withdrawal) = &last.withdrawal
+            && self.known_event(step, reversal_id(last.seq)).is_none()
+        {
+            let row = self.withdraw_count(step, by, last, withdrawal, content)?;
+            self.drop_reversed(step, originals);
+            return Ok(Success::applied(OutcomeRef::Row(row)));
+        }
+        let planned = self.plan_reversals(step, originals, OnReturned::Refuse)?;
+        let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
+        self.book_reversals(step, by, &planned, None, content);
+        let last = self.rules().filed_reports.then_some(self.clock.last_seq);
+        self.drop_reversed(step, originals);
+        if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document)
+            && !self.rules().filed_reports
+        {
+            self.review_pairs(step, order);
+        }
+        Ok(Success { last, ..Success::applied(OutcomeRef::Row(row.slot())) })
+    }
+
+    /// Books what the leader's look-up has worked out, and returns the row.
+    pub(super) fn withdraw_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        count: &Original,
+        &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
+        content: u64,
+    ) -> Result<RowSlot, Refusal> {
+        debug_assert_eq!(count.kind, MovementKind::Counted, "only a count is withdrawn");
+        let ix = self.row_of_original(count)?;
+        let counted = self.rows.get(ix.slot()).counted;
+        let latest = self.latest_count(ix.slot());
+        let idle_count = count.row_number.and_then(|row| self.recent.idle_counts().get(row).copied());
+        // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
+        let has_earlier_change = self.rules().pending_matches
+            && previous.is_some_and(|previous| {
+                !matches!(
+                    self.timeline.stated_since(
+                        ix.slot(),
+                        count.tagged.read_at,
+                        previous.utc(self.clock.utc())
+                    ),
+                    Ok(0)
+                )
+            });
+        if has_earlier_change || idle_count > Some(count.tagged.read_at) || read_with != (counted, latest) {
+            return Err(Refusal::StaleLookup);
+        }
+        self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
+        // An entry that has agreed may now become the latest count, or inherit the withdrawn count's difference.
+        let is_idle = previous == latest;
+        if let Some(time) =
+            if is_idle { Some(count.time()) } else { previous.map(|it| it.utc(self.clock.utc())) }
+        {
+            self.materialise_from(step, ix, time);
+        }
+        let previous = if is_idle { self.timeline.of_row(ix.slot()).latest_count } else { previous };
+        self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
+            row.available += correction;
+            row.counted += correction;
+        });
+        let occurred_at = count.time();
+        let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
+        step.change_last_movement(|movement| movement.set_reversal(reversal));
+        self.tag_last(step, |tagged| tagged.corrects = Some(count.seq));
+        self.set_latest_count(ix.slot(), previous);
+        self.remember_event(reversal_id(count.seq), content, StoredOutcome::wrote(self.clock.last_seq));
+        Ok(ix.slot())
+    }
+
+    pub(crate) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
+        original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
+    }
+
+    pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
+        let row = self.find_live_row(&original.row.store, &original.row.item);
+        let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
+        row.or_else(|| self.merged_row_of(original)).ok_or(irreversible(Irreversible::RowRemoved))
+    }
+
+    /// Checks the originals that are not reversed yet.
+    pub(crate) fn plan_reversals<'a>(
+        &self,
+        step: &Step,
+        originals: &'a [Original],
+        on_returned: OnReturned,
+    ) -> Result<Vec<Planned<'a>>, Refusal> {
+        let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
+        let mut returnable = Returnable::new();
+        for original in originals {
+            if self.is_reversed(step, original) {
+                continue;
+            }
+            if original.kind == MovementKind::Counted {
+                return Err(irreversible(Irreversible::Count));
+            }
+            if original.tagged.is_prepaid {
+                return Err(irreversible(Irreversible::SoldAtPayment));
+            }
+            let is_repeated =
+                planned.last().is_some_and(|last: &Planned<'_>| last.original.seq >= original.seq);
+            if is_repeated || !is_reversible(original) {
+                return Err(irreversible(Irreversible::Kind));
+            }
+            let row = self.row_of_original(original)?;
+            let reopening = match self.reopening(
+                original,
+                row.slot(),
+                (on_returned != OnReturned::Reopen).then_some(&mut returnable),
+            ) {
+                Err(Irreversible::Returned) if on_returned == OnReturned::LeaveOrder => Reopening::Nothing,
+                reopening => reopening.map_err(irreversible)?,
+            };
+            // Each document was checked for one movement of a row, and no command books two.
+            if reopening != Reopening::Nothing && !reopened.insert(row) {
+                return Err(irreversible(Irreversible::Kind));
+            }
+            let projected = rows.entry(row).or_insert_with(|| self.rows.get(row.slot()).clone());
+            take_back_movement(projected, original, reopening.reserves())
+                .ok_or_else(|| out_of_range(original.row.clone()))?;
+            planned.push(Planned { original, row, reopening });
+        }
+        Ok(planned)
+    }
+
+    pub(crate) fn book_reversals(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        planned: &[Planned<'_>],
+        void: Option<&EventId>,
+        content: u64,
+    ) {
+        let (mut booked, mut counted) = (Vec::new(), Vec::new());
+        for one in planned {
+            if self.book_reversal(step, by, one, void) {
+                counted.push((one, self.clock.last_seq));
+            }
+            self.reopen_document(step, by, one);
+            booked.push((one, self.clock.last_seq));
+        }
+        self.reopen_orders(step, by, booked);
+        for (one, reversal) in counted {
+            let before = step.records.len();
+            self.cancel_counted(step, by, one.row, -one.original.delta, one.original.time());
+            if step.records.len() > before {
+                self.tag_last(step, |tagged| tagged.corrects = Some(reversal));
+            }
+        }
+        for one in planned {
+            self.remember_event(
+                reversal_id(one.original.seq),
+                content,
+                StoredOutcome::wrote(self.clock.last_seq),
+            );
+        }
+    }
+
+    /// Books one reversal on its row. Returns whether the row's latest count includes the original.
+    pub(super) fn book_reversal(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        &Planned { original, row: ix, reopening }: &Planned<'_>,
+        void: Option<&EventId>,
+    ) -> bool {
+        debug_assert!(is_reversible(original), "only a movement of goods is reversed: {original:?}");
+        debug_assert!(!self.is_reversed(step, original), "a movement is reversed once: {original:?}");
+        let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+        let (cause, reopened) = self.cause_of_reversal(reopening, ix.slot(), qty);
+        self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
+            take_back_movement(row, original, reopened.is_some()).expect("the plan has checked the totals");
+            match reopening {
+                Reopening::Fulfillment { .. } => extra.committed += qty,
+                Reopening::Block(_) => extra.blocked += qty,
+                _ => {}
+            }
+        });
+        let occurred_at = original.time();
+        let fact = self.fact_cause(ix.slot(), void, original.occurred_at);
+        step.change_last_movement(|movement| {
+            movement.set_reversal(Reversal { of: original.seq, kind: original.kind, occurred_at, reopened });
+            if void.is_some() || original.occurred_at.is_some() {
+                movement.set_fact(fact);
+            }
+        });
+        self.tag_last(step, |tagged| tagged.corrects = Some(original.seq));
+        self.account_for_merged_reversal(step, ix, original);
+        let seq = self.clock.last_seq;
+        if let Some(time) = original.occurred_at {
+            self.note_change(ix.slot(), seq, time, delta);
+            // A count must absorb both halves of a match or neither, and the booking that follows goes by its time alone.
+            if by.code == Some(ReasonCode::Matched) {
+                return self.is_counted(ix.slot(), time);
+            }
+        } else {
+            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+            let row = (ix.slot(), self.row_names(ix.slot()));
+            self.timeline.push_barrier(&mut self.sums.keys, row, seq);
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ReversalAddedAfterCount) {
+            return false;
+        }
+        self.was_balance_dropped(&original.row)
+            || self
+                .latest_count_of(ix.slot(), &original.row.item)
+                .is_some_and(|count| count.includes(original, self.clock.utc()))
+    }
+}
+
+pub const fn irreversible(cause: Irreversible) -> Refusal {
+    Refusal::NotReversible { cause }
+}
+
+fn is_reversible(original: &Original) -> bool {
+    let has_its_sign = match original.kind {
+        MovementKind::Received | MovementKind::TransferIn => original.delta > 0,
+        MovementKind::Sold
+        | MovementKind::Confirmed
+        | MovementKind::TransferOut
+        | MovementKind::WrittenOff => original.delta < 0,
+        MovementKind::Adjusted => original.delta != 0,
+        _ => false,
+    };
+    has_its_sign && !original.tagged.is_merge && original.delta.unsigned_abs() <= MAX_TOTAL
+}
+
+/// Takes a movement out of a row's balances and totals. With `reserves`, its units are reserved again. Returns `None` if a total
+/// would leave its range.
+fn take_back_movement(row: &mut Row, original: &Original, reserves: bool) -> Option<()> {
+    let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+    let total = match original.kind {
+        // A merge has brought the units here as an adjustment.
+        _ if original.row_number != Some(row.number.get()) => None,
+        MovementKind::Sold | MovementKind::Confirmed => Some(&mut row.sold),
+        MovementKind::Received => Some(&mut row.received),
+        MovementKind::TransferIn => Some(&mut row.transferred_in),
+        MovementKind::TransferOut => Some(&mut row.transferred_out),
+        _ => None,
+    };
+    match total {
+        Some(total) => *total = total.get().checked_sub(qty)?.try_into().ok()?,
+        None => row.adjusted += delta,
+    }
+    if reserves {
+        row.reserved += qty;
+    } else {
+        row.available += delta;
+    }
+    (row.can_change_by(0) && row.reserved.max(row.adjusted.unsigned_abs()) <= MAX_TOTAL).then_some(())
+}

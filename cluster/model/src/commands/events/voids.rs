@@ -1,0 +1,294 @@
+//! Voids. An event is booked exactly while no void stands against it, and a void stands unless it is voided itself. That holds in
+//! whatever order they arrive.
+
+use super::matching::MATCHED;
+use super::reports::scanned_fact;
+use super::reversal::irreversible;
+use crate::commands::booking::notices::{Notice, notice_cause};
+use crate::commands::op::{Op, Operation};
+use crate::commands::{Attribution, Step};
+use crate::dedup::StoredOutcome;
+use crate::tables::TrackedEvent;
+use crate::tables::recent::events::{EventKind, MAX_VOID_CHAIN, Report};
+use crate::types::stores::fact::FactRef;
+use crate::wire::key::{event_id, reversal_id};
+use crate::{
+    ArchiveId, Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Inventory, Irreversible,
+    MovementKind, Original, Reason, ReasonCode, Refusal, Request, ReversalLookup, Seq, StoreEvent,
+    StoreEventKind, StoreId,
+};
+
+/// The reason of a void that states none.
+pub const VOIDED: &str = "voided";
+
+/// The notice for an event that conflicts when it is booked again. Its sender has had its response, and cannot store one.
+fn reinstated_conflict(letter: DeadLetterId, store: StoreId, seq: Seq) -> Notice {
+    let reason = format!(
+        "reinstated_conflict: the event at ledger record {seq} is no longer voided, and its document does not cover it"
+    );
+    let body = format!(r#"{{"notice":"reinstated_conflict","seq":{seq}}}"#);
+    let reason = Reason::new(reason).expect("the text is a valid reason");
+    Notice::raise(letter, store, notice_cause("reinstated_conflict"), reason, body)
+}
+
+impl Inventory {
+    pub(super) fn void(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        voided: &EventId,
+    ) -> Result<Option<Conflict>, Refusal> {
+        if !self.rules().pending_matches {
+            return self.void_for_good(step, by, void, voided);
+        }
+        let own = event_id(&void.store, &void.event.id);
+        let id = event_id(&void.store, voided);
+        let chain = Vec::from_iter(self.recent.chain(id));
+        if chain.contains(&own) || chain.len() > MAX_VOID_CHAIN {
+            return Err(irreversible(Irreversible::Kind));
+        }
+        let (mut report, default) = (self.report_of_event(by, void, false)?, Reason::new(VOIDED).ok());
+        let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
+        // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
+        let (mut changed, mut document) = (Vec::<(u128, TrackedEvent)>::new(), None);
+        for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
+            let mut event = match self.recent.events().get(id) {
+                Some(event) => event.clone(),
+                None if gains => {
+                    let name = changed.last().map_or(Some(voided), |(_, last)| last.voided_id.as_ref());
+                    self.start_tracking(step, by, void, id, name)?
+                }
+                None => return Err(irreversible(Irreversible::TooOld)),
+            };
+            event.voids = if gains { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
+            let turns = event.voids == u32::from(gains);
+            if turns && event.voided_event().is_none() && !event.is_awaited() {
+                document = event.document();
+                if gains {
+                    self.take_back_event(step, by, void, id, event)?;
+                } else {
+                    self.reinstate(step, void, id, event)?;
+                }
+                break;
+            }
+            changed
+                .push((id, TrackedEvent { is_pending: false, is_settled: event.report.is_some(), ..event }));
+            if !turns {
+                break;
+            }
+        }
+        for (id, event) in changed {
+            if event.store().is_none() {
+                // Only the void tells whose event is awaited.
+                let owner = self.store_as_owner(&void.store);
+                self.recent_mut().events().set_for(owner, id, event);
+            } else {
+                self.track_event(step, id, event);
+            }
+        }
+        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
+
+        // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
+        if let Some(document) = document {
+            self.settle_document(step, document);
+        }
+        let order = order.filter(|&order| self.has_early_returns(order));
+        report.what = EventKind::Void(id, order);
+        self.track_event(
+            step,
+            own,
+            TrackedEvent {
+                report: Some(report),
+                voided_id: Some(voided.clone()),
+                is_pending: order.is_some(),
+                ..TrackedEvent::default()
+            },
+        );
+        Ok(order.map(|_| Conflict::VoidedAfterReturn))
+    }
+
+    /// The movements of an event, or `None` if it has not arrived. Its id is then used up.
+    pub(crate) fn voided_originals(
+        &mut self,
+        step: &Step,
+        void: &StoreEvent,
+        id: u128,
+    ) -> Result<Option<Vec<Original>>, Refusal> {
+        let Some(record) = self.known_event(step, id) else {
+            self.remember_event(id, 0, StoredOutcome::voided());
+            return Ok(None);
+        };
+        match (step.voided.get(&id), &void.lookup) {
+            _ if record.outcome.records().1 == Seq(0) => Ok(Some(Vec::new())),
+            (Some(Some(originals)), _)
+            | (_, Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals))) => {
+                Ok(Some(originals.clone()))
+            }
+            (_, Some(ReversalLookup::OutOfReach)) => Err(irreversible(Irreversible::TooOld)),
+            (_, Some(ReversalLookup::NotYet | ReversalLookup::Absent(_)) | None) => Err(Refusal::StaleLookup),
+        }
+    }
+
+    /// What the ledger knows of an event that gets its first void.
+    fn start_tracking(
+        &mut self,
+        step: &Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        id: u128,
+        voided: Option<&EventId>,
+    ) -> Result<TrackedEvent, Refusal> {
+        if let Some(filed) = self.filed_event(step, &void.store, id)? {
+            return Ok(filed);
+        }
+        // If the chain has grown since the leader's look-ups, they have missed its end.
+        let is_direct = matches!(&void.kind, StoreEventKind::Void { event } if Some(event) == voided);
+        let last = self.known_event(step, id).map(|known| known.outcome.records().1);
+        let has_missed = match &void.lookup {
+            Some(ReversalLookup::Tagged(found)) => found.is_empty(),
+            Some(ReversalLookup::Absent(end)) => *end != id,
+            _ => false,
+        };
+        if has_missed && !is_direct && last != Some(Seq(0)) {
+            return Err(Refusal::StaleLookup);
+        }
+        // It may be an early void that is no longer tracked, whose event would then stay voided unnoticed.
+        if self.known_event(step, id).is_some_and(|known| known.outcome == StoredOutcome::wrote(Seq(0))) {
+            return Err(irreversible(Irreversible::TooOld));
+        }
+        let Some(mut booked) = self.voided_originals(step, void, id)? else {
+            return Ok(TrackedEvent::default());
+        };
+        for original in &mut booked {
+            let marker = self.known_event(step, reversal_id(original.seq));
+            if marker.as_ref().is_some_and(|marker| marker.fingerprint == MATCHED) {
+                return Err(irreversible(Irreversible::TooOld));
+            }
+            original.is_reversed |= marker.is_some();
+        }
+        let is_standing = booked.iter().any(|original| !original.is_reversed);
+        let report = if is_standing {
+            voided.and_then(|event| Report::of_originals(event, by.actor, &booked))
+        } else {
+            Some(Report::new(&void.store, None, by, EventKind::Sale(None)))
+        };
+        Ok(TrackedEvent { report, booked, ..TrackedEvent::default() }
+            .first_booked_until(last.unwrap_or_default()))
+    }
+
+    fn take_back_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        id: u128,
+        mut event: TrackedEvent,
+    ) -> Result<(), Refusal> {
+        debug_assert_eq!(event.voids, 1, "only the first void takes an event back");
+        if let [count @ Original { kind: MovementKind::Counted, is_reversed: false, .. }] =
+            &mut event.booked[..]
+        {
+            self.row_of_original(count)?;
+            let found = match &void.lookup {
+                Some(ReversalLookup::Tagged(found)) => found.iter().find(|it| it.seq == count.seq),
+                Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
+                _ => None,
+            };
+            let (found, withdrawal) =
+                found.and_then(|it| Some((it, it.withdrawal.as_ref()?))).ok_or(Refusal::StaleLookup)?;
+            self.withdraw_count(step, by, found, withdrawal, 0)?;
+            step.change_last_movement(|movement| {
+                movement.set_fact(FactCause::new(Some(void.event.id.clone()), None, None, None));
+            });
+            count.is_reversed = true;
+        }
+        self.unfile_event(step, (by, &void.event.id), id, &mut event)
+    }
+
+    /// Books an event whose last void has been voided.
+    fn reinstate(
+        &mut self,
+        step: &mut Step,
+        void: &StoreEvent,
+        id: u128,
+        mut event: TrackedEvent,
+    ) -> Result<(), Refusal> {
+        let report = event.report.as_ref().ok_or(irreversible(Irreversible::TooOld))?;
+        if let EventKind::Count { ref item, counted, as_of_seq, .. } = report.what {
+            let (store, by, first) = (&report.store, report.by(), step.records.len());
+            self.check_lookup_row(store, item, void.count_lookup)?;
+            let named = report
+                .event
+                .clone()
+                .map(|id| Event { id, occurred_at: report.occurred_at.unwrap_or(void.event.occurred_at) });
+            let fact = FactRef {
+                occurred_at: report.occurred_at,
+                event: named.as_ref(),
+                ..scanned_fact(void, item, FactKind::Count { counted, as_of_seq })
+            };
+            self.report_fact(step, by, &fact, false)?;
+            event.booked = self.originals_in(step, first, self.clock.last_seq);
+        } else if !report.goods.is_empty() {
+            self.check_report(report)?;
+            let (store, letter) = (report.store.clone(), event.reinstated_notice());
+            if let Some(letter) = self.book_again(step, id, event).and(letter) {
+                step.notices.push(reinstated_conflict(letter, store, self.clock.last_seq));
+            }
+            return Ok(());
+        }
+        self.track_event(step, id, event);
+        Ok(())
+    }
+
+    /// Keeps an event that arrives after its void, in case that is voided. One with an unknown code is refused, as it
+    /// would be on time.
+    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
+        let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
+        let (report, voided_id) = match op {
+            Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
+            // It has no goods to book later.
+            Op::Event(StoreEvent { kind: StoreEventKind::Substitution { .. }, .. }) => return Ok(()),
+            Op::Event(event) => (
+                self.report_of_event(by, event, tagged.seq_is_last_seen),
+                if let StoreEventKind::Void { event } = &event.kind { Some(event.clone()) } else { None },
+            ),
+            _ => return Ok(()),
+        };
+        let mut report = report?;
+        self.check_hold_limits(report.goods.len(), None)?;
+        if let Some(event) = self.recent.events().get(id) {
+            report.occurred_at = report.occurred_at.min(Some(self.clock.utc().0));
+            let event = TrackedEvent { report: Some(report), voided_id, ..event.clone() };
+            self.recent_mut().events().set(id, event);
+        }
+        Ok(())
+    }
+
+    /// Notes the movements of a new event if a void needs them: a later one in the entry, which the leader could not look up, or
+    /// one that was voided before the event arrived.
+    pub(crate) fn note_booked_event(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        (first, last): (usize, Seq),
+        request: &Request,
+    ) {
+        if step.voided.contains_key(&id) {
+            step.voided.insert(id, Some(self.originals_in(step, first, last)));
+        }
+        if let Some((_, event)) = request
+            .command
+            .event()
+            .filter(|_| self.recent.events().get(id).is_some_and(TrackedEvent::is_awaited))
+        {
+            let booked = self.originals_in(step, first, last);
+            let report = Report::of_originals(&event.id, request.actor.as_ref(), &booked);
+            self.track_event(
+                step,
+                id,
+                TrackedEvent { report, booked, ..TrackedEvent::default() }.first_booked_until(last),
+            );
+        }
+    }
+}

@@ -1,0 +1,429 @@
+//! Commands on an existing hold: confirm, release, extend and reacquire.
+
+use std::collections::BTreeMap;
+
+use crate::collections::btree::map_of;
+use crate::commands::op::Timing;
+use crate::commands::op::lines::MergedLine;
+use crate::commands::op::requests::Taking;
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::{EndedBy, Hold, HoldLine, HoldSlot, RowSlot, signed};
+use crate::{
+    Cause, ClusterTime, HoldId, HoldKind, Inventory, MAX_TOTAL, MovementKind, OrderId, ReasonCode, Refusal,
+    ShortLine,
+};
+
+/// The quantity to confirm or release on one line of a hold.
+pub struct LinePart {
+    /// The line's position in the hold.
+    line: usize,
+    pub row: RowSlot,
+    pub qty: u64,
+}
+
+impl Inventory {
+    pub(crate) fn confirm(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        reacquire: bool,
+        taking: Taking,
+    ) -> Decision {
+        self.check_is_cart(ix)?;
+        let hold = self.holds.get(ix);
+        match hold.ended_by {
+            None if hold.is_emptied() => Err(Refusal::NoLines),
+            None | Some(EndedBy::Confirm) => {
+                if !taking.force && !taking.timing.is_fact() {
+                    self.check_arrived(ix, lines)?;
+                }
+                self.sell_parts(step, by, ix, lines, taking)
+            }
+            Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
+                let have_left = taking.timing.is_fact() && !by.within_launches;
+                let launches = self.plan_reacquisition(step, ix, lines, have_left)?;
+                let success = self.reacquire(step, by, ix, lines, taking.timing)?;
+                self.count_units(ix, launches);
+                Ok(success)
+            }
+            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: hold.id }),
+            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: hold.id }),
+        }
+    }
+
+    /// Refuses to confirm short lines of a cart. Any other fault of the request is left to [`Self::confirm`].
+    pub(crate) fn check_not_short(
+        &self,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Result<(), Refusal> {
+        if self.check_is_cart(ix).is_err() || !self.may_be_short(ix) {
+            return Ok(());
+        }
+        let parts = self.parts(ix, lines, |line| line.reserved).unwrap_or_default();
+        self.refuse_shortages(&self.shortages(
+            ix,
+            parts.iter().map(|part| (part.row, part.qty)),
+            &BTreeMap::new(),
+        ))
+    }
+
+    pub(crate) fn release(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Decision {
+        self.check_is_cart(ix)?;
+        let hold = self.holds.get(ix);
+        if hold.ended_by == Some(EndedBy::Confirm) {
+            return Err(Refusal::HoldConfirmed { hold: hold.id });
+        }
+        self.release_parts(step, by, ix, lines, EndedBy::Release)
+    }
+
+    pub(crate) fn extend(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        ttl_ms: u64,
+    ) -> Decision {
+        if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
+            return Err(Refusal::HoldIsBlock { hold: self.holds.get(ix).id });
+        }
+        self.check_not_request_hold(self.holds.get(ix).id)?;
+        self.check_open(ix)?;
+        self.postpone(step, by, ix, ttl_ms);
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Refuses a hold that has ended.
+    pub(crate) fn check_open(&self, ix: HoldSlot) -> Result<(), Refusal> {
+        let hold = self.holds.get(ix).id;
+        match self.holds.get(ix).ended_by {
+            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold }),
+            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold }),
+            Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold }),
+            None => Ok(()),
+        }
+    }
+
+    /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
+    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<HoldSlot> {
+        let ix = self.holds.find(id)?;
+        self.expire_if_due(step, ix);
+        Some(ix)
+    }
+
+    /// Refuses a hold that belongs to an order, which only the order may change so that the two always agree. Also refuses a block,
+    /// which a caller with the sell role must not put back on sale.
+    pub(crate) fn check_is_cart(&self, ix: HoldSlot) -> Result<(), Refusal> {
+        let hold = self.holds.get(ix);
+        match hold.order {
+            Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
+            None if hold.kind == HoldKind::Block => Err(Refusal::HoldIsBlock { hold: hold.id }),
+            None => self.check_not_request_hold(hold.id),
+        }
+    }
+
+    /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
+    /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
+    pub(crate) fn parts(
+        &self,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        open: impl Fn(&HoldLine) -> u64,
+    ) -> Result<Vec<LinePart>, Refusal> {
+        let hold = self.holds.get(ix);
+        let whole = hold.lines.iter().enumerate().map(|(line, held)| (held.row, line, open(&held)));
+        let part = |(row, line, qty)| LinePart { line, row, qty };
+        let Some(lines) = lines else {
+            return Ok(whole.filter(|&(_, _, qty)| qty > 0).map(part).collect());
+        };
+        let whole: BTreeMap<RowSlot, (usize, u64)> = map_of(whole.map(|(row, line, qty)| (row, (line, qty))));
+        let (mut parts, mut short) = (Vec::with_capacity(lines.len()), Vec::new());
+        for merged in lines {
+            let row = self.row_slot(&merged.line.store, &merged.line.item);
+            let found = row.and_then(|row| Some((row, *whole.get(&row)?)));
+            match found {
+                Some((row, (line, open))) if open >= merged.qty => {
+                    parts.push(part((row, line, merged.qty)));
+                }
+                _ => short.push(ShortLine {
+                    row: merged.key(),
+                    requested: merged.qty,
+                    available: found.map_or(0, |(_, (_, open))| signed(open)),
+                }),
+            }
+        }
+        if short.is_empty() {
+            Ok(parts)
+        } else {
+            Err(Refusal::ExceedsHold { hold: hold.id, lines: short, omitted: 0 })
+        }
+    }
+
+    pub(crate) fn sell_parts(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        Taking { timing, force }: Taking,
+    ) -> Decision {
+        let parts = self.parts(ix, lines, |line| line.reserved)?;
+        self.prefetch_rows(parts.iter().map(|part| part.row));
+        self.check_sold_total(&parts)?;
+        let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
+        if self.rules().blocked_units_protected && !timing.is_fact() && !force {
+            self.check_not_blocked(&parts, self.holds.get(ix))?;
+        }
+        debug_assert!(kind != HoldKind::Block, "blocked units are not sold");
+        if self.catalog.has_stop_sales() && !timing.is_fact() {
+            self.check_not_stopped(&parts, self.holds.get(ix))?;
+        }
+        let by = Attribution { code: (kind == HoldKind::Committed).then_some(ReasonCode::HandOver), ..by };
+        for part in &parts {
+            self.sell(step, by, part, cause.clone(), kind);
+        }
+        self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
+            line.reserved -= qty;
+            line.confirmed += qty;
+        });
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    pub(crate) fn release_parts(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        ended_by: EndedBy,
+    ) -> Decision {
+        let parts = self.parts(ix, lines, |line| line.reserved)?;
+        self.prefetch_rows(parts.iter().map(|part| part.row));
+        let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
+        let kits = self.kits_to_keep(self.holds.get(ix));
+        for part in &parts {
+            self.unreserve(step, by, part.row, part.qty, (MovementKind::Released, cause.clone(), kind));
+        }
+        self.settle(ix, &parts, ended_by, |line, qty| {
+            line.reserved -= qty;
+            line.released += qty;
+        });
+        // A replacement's units go on in the new hold.
+        if ended_by != EndedBy::Replacement {
+            self.return_allowance(ix);
+            self.lower_loose_sets(ix, &kits);
+        }
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Reserves the expired quantities of a hold again and sells them in the same step.
+    pub(crate) fn reacquire(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        timing: Timing,
+    ) -> Decision {
+        let parts = self.reserve_expired(step, by, ix, lines, timing)?;
+        let cause = self.cause_of_hold(ix);
+        for part in &parts {
+            self.sell(step, by, part, cause.clone(), HoldKind::Reservation);
+        }
+        // A line's expired quantity is derived from the others, so increasing `confirmed` reduces it.
+        self.settle(ix, &parts, EndedBy::Expiry, |line, qty| line.confirmed += qty);
+        if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
+            self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
+        }
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Reserves all expired quantities of a hold again, and reopens it. Its deadline has passed, so the caller must remove that.
+    pub(crate) fn reopen(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        timing: Timing,
+    ) -> Result<(), Refusal> {
+        let parts = self.reserve_expired(step, by, ix, None, timing)?;
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| parts.iter().for_each(|part| lines[part.line].reserved += part.qty));
+            (hold.ended_by, hold.ended_at) = (None, ClusterTime(0));
+        });
+        Ok(())
+    }
+
+    /// Books the reservation of a hold's expired quantities on their rows. The caller updates the hold.
+    fn reserve_expired(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+        timing: Timing,
+    ) -> Result<Vec<LinePart>, Refusal> {
+        debug_assert_eq!(
+            self.holds.get(ix).ended_by,
+            Some(EndedBy::Expiry),
+            "only an expired hold is reacquired"
+        );
+        let parts = self.parts(ix, lines, HoldLine::expired)?;
+        self.check_rows_exist(&parts)?;
+        if timing.is_fact() {
+            parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
+        } else {
+            self.check_not_retired(&parts)?;
+            if self.catalog.has_stop_sales() {
+                self.check_not_stopped(&parts, self.holds.get(ix))?;
+            }
+            let short = self.short_parts(self.holds.get(ix).order, &parts);
+            if !short.is_empty() {
+                return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
+            }
+        }
+        self.check_sold_total(&parts)?;
+        if let Some(part) = parts.iter().find(|part| !self.reserved_total_fits(part.row, part.qty)) {
+            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) });
+        }
+        for part in &parts {
+            self.expire_due_on(step, part.row, |row| row.may_reserve(part.qty));
+        }
+        let cause = self.cause_of_hold(ix);
+        for part in &parts {
+            let row = self.kept_row(step, by, part.row);
+            self.book(step, by, row, (MovementKind::Reserved, signed(part.qty), cause.clone()));
+        }
+        Ok(parts)
+    }
+
+    fn sell(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        part: &LinePart,
+        cause: Cause,
+        held_as: HoldKind,
+    ) {
+        let row = self.kept_row(step, by, part.row);
+        self.book_with(step, by, row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
+            extra.unreserve(held_as, part.qty);
+        });
+    }
+
+    /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
+    pub(super) fn settle(
+        &mut self,
+        ix: HoldSlot,
+        parts: &[LinePart],
+        ended_by: EndedBy,
+        change: impl Fn(&mut HoldLine, u64),
+    ) {
+        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| {
+                for part in parts {
+                    change(&mut lines[part.line], part.qty);
+                }
+            });
+            hold.last_seq = last_seq;
+            if !hold.is_open() {
+                hold.ended_by = Some(ended_by);
+                hold.ended_at = now;
+            }
+        });
+    }
+
+    /// Refuses to sell units that only blocked stock could supply. A sale within the backorder limit takes no goods yet, whereas a
+    /// fulfillment always does.
+    fn check_not_blocked(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
+        let short_line = |part: &LinePart| {
+            let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
+            let backorders = if hold.kind == HoldKind::Committed {
+                0
+            } else {
+                row.backorder_limit.get() + self.extras.get(part.row).preordered
+            };
+            let available = row.on_hand() - signed(blocked)
+                + signed(backorders + self.handed_over_early(hold.order, None, part.row));
+            (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
+                row: self.row_key(part.row),
+                requested: part.qty,
+                available: available.max(0),
+            })
+        };
+        let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
+    }
+
+    /// Refuses to hand over units whose sale is stopped. Unlike a block, a stop-sale yields to no `force`.
+    fn check_not_stopped(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
+        let stopped = self.stopped_rows(hold);
+        let short_line = |part: &LinePart| {
+            let &(_, on_sale) = stopped.get(&part.row).filter(|(_, on_sale)| *on_sale < part.qty)?;
+            Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: signed(on_sale) })
+        };
+        let lines = Vec::from_iter(parts.iter().filter_map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
+    }
+
+    fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {
+        match parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL) {
+            Some(part) => Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) }),
+            None => Ok(()),
+        }
+    }
+
+    fn check_rows_exist(&self, parts: &[LinePart]) -> Result<(), Refusal> {
+        let gone = parts.iter().filter(|part| self.rows.get(part.row).removed);
+        let rows: Vec<_> = gone.map(|part| self.row_key(part.row)).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
+    }
+
+    /// Refuses to reacquire stock on a retired row, because that makes a new reservation. Model versions 1 and 2 allowed it.
+    fn check_not_retired(&self, parts: &[LinePart]) -> Result<(), Refusal> {
+        if !self.rules().rows_reactivate {
+            return Ok(());
+        }
+        let retired = parts.iter().filter(|part| self.rows.get(part.row).retired);
+        let rows: Vec<_> = retired.map(|part| self.row_key(part.row)).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
+    }
+
+    fn short_parts(&mut self, order: Option<OrderId>, parts: &[LinePart]) -> Vec<ShortLine> {
+        let mut short = Vec::new();
+        for part in parts {
+            let sellable = self.reacquirable(order, part.row, part.qty);
+            if sellable < signed(part.qty) {
+                let (row, requested) = (self.row_key(part.row), part.qty);
+                short.push(ShortLine { row, requested, available: sellable });
+            }
+        }
+        short
+    }
+
+    /// The units of a row that an expired hold may reserve again, if it wants `qty`.
+    pub(crate) fn reacquirable(&mut self, order: Option<OrderId>, row: RowSlot, qty: u64) -> i64 {
+        let free = if self.is_off_sale(row) { 0 } else { self.sellable_for(row, qty).max(0) };
+        free.saturating_add_unsigned(self.handed_over_early(order, None, row))
+    }
+
+    pub(crate) fn cause_of_hold(&self, ix: HoldSlot) -> Cause {
+        let hold = self.holds.get(ix);
+        Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
+    }
+
+    /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
+    #[inline]
+    fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
+        if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
+    }
+}

@@ -1,0 +1,98 @@
+//! Expires holds at their deadline. `apply` expires a bounded number at the start of each entry. A command also expires the overdue
+//! holds that it refers to or whose stock it needs.
+
+use crate::commands::{Attribution, Step};
+use crate::tables::{EndedBy, HoldSlot, Row, RowSlot, signed};
+use crate::{Cause, HoldKind, Inventory, MovementKind};
+
+/// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
+const SWEPT_RECORDS_PER_ENTRY: usize = 5000;
+
+impl Inventory {
+    /// Expires overdue holds, oldest first, up to the per-entry limit.
+    pub(crate) fn sweep(&mut self, step: &mut Step) {
+        for _ in 0..self.config.expiries_per_entry {
+            match self.holds.next_due() {
+                _ if self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
+                Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
+                _ => return,
+            }
+            step.mark_signals();
+        }
+    }
+
+    /// The units of a row that are reserved by holds past their deadline. Expiry will free them, so they must never cause a refusal.
+    pub(crate) fn due_on(&mut self, row: RowSlot) -> u64 {
+        self.holds.due_on(row)
+    }
+
+    /// Expires overdue holds on a row, oldest first, until `fits` returns true for the row. Stopping there keeps a command from
+    /// spending time on more of the expiry backlog than it needs.
+    pub(crate) fn expire_due_on(&mut self, step: &mut Step, row: RowSlot, fits: impl Fn(&Row) -> bool) {
+        while !fits(self.rows.get(row))
+            && let Some(ix) = self.holds.next_due_on(row)
+        {
+            self.expire(step, ix);
+        }
+    }
+
+    /// Expires a hold if it is open and overdue.
+    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
+        let hold = self.holds.get(ix);
+        if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
+            self.expire(step, ix);
+        }
+    }
+
+    fn expire(&mut self, step: &mut Step, ix: HoldSlot) {
+        let hold = self.holds.get(ix);
+        let order = hold.order;
+        debug_assert!(hold.ended_by.is_none(), "a hold ends once");
+        debug_assert!(
+            hold.deadline().is_some_and(|deadline| deadline <= self.clock.now),
+            "no hold expires early"
+        );
+        let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
+        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
+        for (row, qty) in open {
+            self.unreserve(
+                step,
+                Attribution::default(),
+                row,
+                qty,
+                (MovementKind::Expired, cause.clone(), HoldKind::Reservation),
+            );
+        }
+        if order.is_some() {
+            self.end_sold_units(ix, true);
+        }
+        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.reserved = 0));
+            hold.ended_by = Some(EndedBy::Expiry);
+            hold.ended_at = now;
+            hold.last_seq = last_seq;
+        });
+        self.return_allowance(ix);
+        if let Some(order) = order {
+            self.expire_order(step, order);
+        }
+    }
+
+    /// Moves `qty` of a row from reserved back to available.
+    pub(crate) fn unreserve(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        row: RowSlot,
+        qty: u64,
+        (kind, cause, held_as): (MovementKind, Cause, HoldKind),
+    ) {
+        let preordered = self.preordered_without(row, qty, &cause);
+        let row = self.kept_row(step, by, row);
+        self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| {
+            extra.unreserve(held_as, qty);
+            extra.preordered = extra.preordered.min(preordered);
+        });
+    }
+}

@@ -1,0 +1,189 @@
+//! Promises against incoming stock. `reserve` and `sourcing` ask how much a request may take, and `transfer` tells when deliveries
+//! change.
+//!
+//! A pre-order is a hold that accepts incoming units. Its row remembers how many promised units rest on deliveries, and that number never
+//! exceeds the row's shortage or its dated incoming units. When a pre-order ends, its delivery does not pass to holds that expect
+//! goods from the shelf.
+
+use std::collections::BTreeMap;
+
+use super::ending::LinePart;
+use crate::collections::btree::map_of;
+use crate::commands::op::lines::MergedLine;
+use crate::commands::op::requests::Terms;
+use crate::commands::{Attribution, Step};
+use crate::tables::holds::HoldSortKey;
+use crate::tables::{HoldLine, HoldSlot, RowSlot, TransferSlot, signed};
+use crate::{Cause, HoldId, HoldKind, Inventory, MovementKind, Record, Refusal, Seq, ShortLine};
+
+impl Inventory {
+    /// The incoming units of a row that a request with `terms` may be promised.
+    #[inline]
+    pub(super) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
+        let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
+        // A payment would take the goods off the books before they are there, and the next count would put them on sale again.
+        let is_immediate = |(order, is_immediate)| {
+            self.orders.find(order).map_or(is_immediate, |ix| !self.orders.get(ix).is_deferred())
+        };
+        if self.rules().preorders_are_deferred && terms.order.is_some_and(is_immediate) {
+            return 0;
+        }
+        self.transfers.due_within(row, self.clock.utc().0..=until)
+    }
+
+    /// What a row's pre-ordered units will be once a request with `terms` has reserved `more`.
+    #[inline]
+    pub(super) fn preordered_after(&self, terms: &Terms<'_>, row: RowSlot, more: u64) -> u64 {
+        let before = self.extras.get(row).preordered;
+        match self.acceptable_incoming(terms, row) {
+            0 => before,
+            due => {
+                let beyond_shelf = more.saturating_sub(self.rows.get(row).available.max(0).unsigned_abs());
+                before.max((before + beyond_shelf).min(due))
+            }
+        }
+    }
+
+    /// Caps `preordered` at the units of the row's pre-orders, which are about to change by `change`.
+    #[inline]
+    pub(super) fn capped_preorders(&self, row: RowSlot, preordered: u64, change: i64) -> u64 {
+        if preordered == 0 || !self.rules().incoming_needs_consent {
+            return preordered;
+        }
+        preordered.min(self.holds.waiting.on(row).reserved.saturating_add_signed(change))
+    }
+
+    /// The most that a row's pre-ordered units can be once the hold of `cause` has given up `qty` units.
+    #[inline]
+    pub(super) fn preordered_without(&self, row: RowSlot, qty: u64, cause: &Cause) -> u64 {
+        let preordered = self.extras.get(row).preordered;
+        let is_preorder =
+            |hold| self.holds.find(hold).is_some_and(|ix| self.holds.get(ix).terms.accepts_incoming);
+        match *cause {
+            Cause::Hold { hold, .. } if preordered > 0 && is_preorder(hold) => {
+                self.capped_preorders(row, preordered, -signed(qty))
+            }
+            _ => preordered,
+        }
+    }
+
+    /// Lets every open hold on a row with pre-ordered units wait for them, because older rules did not record which holds do.
+    pub(crate) fn mark_older_preorders(&mut self) {
+        if self.extras.iter().all(|(_, extra)| extra.preordered == 0) {
+            return;
+        }
+        let may_wait = |&ix: &HoldSlot| {
+            let hold = self.holds.get(ix);
+            hold.kind != HoldKind::Block
+                && hold.reserved_lines().any(|(row, _)| self.extras.get(row).preordered > 0)
+        };
+        let open = self.holds.open_after(HoldSortKey::default()).map(|key| key.ix);
+        for ix in Vec::from_iter(open.filter(may_wait)) {
+            self.change_hold(ix, |hold| hold.terms.accepts_incoming = true);
+        }
+    }
+
+    /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
+    /// it seemed to supply rest on deliveries again.
+    pub(crate) fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
+        let booked =
+            step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
+        let Some(supplied @ 1..) = booked.and_then(Record::movement).map(crate::Movement::supplied_preorders)
+        else {
+            return;
+        };
+        let mut extra = self.extras.get(row);
+        let most = self.transfers.due_within(row, ..).min(self.rows.get(row).shortage());
+        let preordered = (extra.preordered + supplied).min(most);
+        if std::mem::replace(&mut extra.preordered, preordered) != preordered {
+            self.set_extra(row, extra);
+            step.change_last_movement(|movement| movement.set_promises(preordered, extra.signal_basis));
+        }
+    }
+
+    /// Caps the pre-ordered units of the destination of transfer `ix`, which has just changed. A mistaken receipt that is undone
+    /// had supplied `restored` pre-ordered units.
+    pub(crate) fn recheck_preorders(&mut self, step: &mut Step, ix: TransferSlot, restored: u64) {
+        let (row, transfer) = (self.transfers.get(ix).to, self.transfers.get(ix).id);
+        let mut extra = self.extras.get(row);
+        if extra.preordered + restored == 0 {
+            return;
+        }
+        let dated = self.transfers.due_within(row, ..);
+        let preordered = (extra.preordered + restored).min(dated).min(self.rows.get(row).shortage());
+        let before = std::mem::replace(&mut extra.preordered, preordered);
+        if before == preordered {
+            return;
+        }
+        let is_on_row = |record: &Record| record.seq().0 == self.rows.get(row).last_seq;
+        if step.records.last().is_some_and(is_on_row) {
+            self.set_extra(row, extra);
+            step.change_last_movement(|movement| {
+                movement.set_promises(preordered, extra.signal_basis);
+                movement.add_supplied_preorders(before.saturating_sub(preordered));
+            });
+        } else {
+            // A cancelled transfer books its goods in the source store, and readers of this row must learn of the change too.
+            let what = (MovementKind::Expected, 0, Cause::Transfer { transfer });
+            let row = self.kept_row(step, Attribution::default(), row);
+            self.book_with(step, Attribution::default(), row, what, |_, old| *old = extra);
+        }
+    }
+
+    /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
+    pub(super) fn remember_preorder(&mut self, cart: HoldId, row: RowSlot, qty: u64, preordered: u64) {
+        let ahead = self.arrived(row) + signed(preordered) - signed(qty);
+        let owner = self.owner_of_row(row);
+        self.recent_mut().preorder_places().set_for(owner, (cart, row), ahead);
+    }
+
+    /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
+    pub(crate) fn move_preorder(&mut self, cart: HoldId, old: RowSlot, new: RowSlot) {
+        if let Some(&ahead) = self.recent.preorder_places().get((cart, old)) {
+            let ahead = ahead - self.arrived(old) + self.arrived(new);
+            let owner = self.owner_of_row(new);
+            self.recent_mut().preorder_places().set_for(owner, (cart, new), ahead);
+        }
+    }
+
+    fn arrived(&self, row: RowSlot) -> i64 {
+        signed(self.rows.get(row).received.get() + self.rows.get(row).transferred_in.get())
+    }
+
+    /// Refuses to sell units of a cart that have yet to arrive, by a confirm or through an immediate order. They would leave the books
+    /// before they are there, and the next count would put them on sale again.
+    pub(crate) fn check_arrived(
+        &self,
+        ix: HoldSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Result<(), Refusal> {
+        let cart = self.holds.get(ix);
+        let waits = |line: &HoldLine| self.extras.get(line.row).preordered > 0;
+        if !self.rules().preorders_are_deferred || !cart.lines.iter().any(|line| waits(&line)) {
+            return Ok(());
+        }
+        let supplied: BTreeMap<RowSlot, i64> =
+            map_of(cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))));
+        let short_line = |part: &LinePart| {
+            let available = *supplied.get(&part.row).filter(|&&units| units < signed(part.qty))?;
+            Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: available.max(0) })
+        };
+        let lines =
+            Vec::from_iter(self.parts(ix, lines, |line| line.reserved)?.iter().filter_map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
+    }
+
+    /// How many units of a cart's line can be sold without a delivery.
+    fn supplied(&self, cart: HoldId, line: &HoldLine) -> i64 {
+        let (row, preordered) = (self.rows.get(line.row), self.extras.get(line.row).preordered);
+        let backorders = row.backorder_limit.get();
+        let in_turn = match self.recent.preorder_places().get((cart, line.row)) {
+            Some(&ahead) => (self.arrived(line.row) - ahead - signed(line.confirmed)).min(row.on_hand()),
+            // The cart took its units from the shelf, and keeps its promise although the shelf has lost goods since.
+            _ if row.shortage() > preordered + backorders => signed(line.reserved),
+            // This includes a pre-order from before model version 8, or from before the event window.
+            _ => row.on_hand(),
+        };
+        (in_turn + signed(backorders)).max(signed(line.reserved) - signed(preordered))
+    }
+}

@@ -1,0 +1,100 @@
+//! Finds what is open on each row of a merged item. It checks every store, so that a merge that cannot finish does not start.
+
+use std::collections::BTreeMap;
+
+use crate::collections::btree::map_of;
+use crate::commands::booking::live_row::LiveRow;
+use crate::commands::rows::stock::out_of_range;
+use crate::tables::holds::HoldSortKey;
+use crate::tables::{HoldSlot, IndexKey, RowSlot, TransferSlot};
+use crate::{Inventory, MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};
+
+/// Changing a record hashes all of its lines. This many cost as much as its movements.
+const LINES_PER_RECORD: usize = 8;
+
+/// A row that can be moved.
+pub struct PlannedRow {
+    pub old: LiveRow,
+    pub target: RowKey,
+    /// `None` if the target has no row yet.
+    pub balances: Option<MergeBalances>,
+    /// The slots of the open holds and transfers, in an order that is the same on every member.
+    pub holds: Vec<HoldSlot>,
+    pub transfers: Vec<TransferSlot>,
+    /// The ids of the receipts that wait for a delivery with their reference.
+    pub receipts: Vec<u128>,
+    /// What they count against [`MAX_MERGED_RECORDS`].
+    pub weight: usize,
+}
+
+impl Inventory {
+    pub(super) fn plan_rows(&mut self, merge: &Merge) -> Result<Vec<PlannedRow>, Refusal> {
+        // The lists must include the holds and transfers of the current entry.
+        self.update_lists();
+        let rows = self.item_slots(&merge.item);
+        let mut holds = self.open_holds_on(rows);
+        let rows = rows.iter().filter_map(|&slot| self.live_row(slot));
+        rows.map(|old| self.plan_row(merge, old, holds.remove(&old.slot()).unwrap_or_default())).collect()
+    }
+
+    fn plan_row(&self, merge: &Merge, old: LiveRow, holds: Vec<HoldSlot>) -> Result<PlannedRow, Refusal> {
+        let store = self.row_key(old.slot()).store;
+        let waiting = self.recent.events_under(IndexKey::unannounced(&store, &merge.item));
+        let receipts = Vec::from_iter(waiting.map(|(id, _)| id));
+        let target = RowKey { item: self.stocked_as(&store, &merge.into), store };
+        let slot = self.row_slot(&target.store, &target.item);
+        let live = slot.and_then(|slot| self.live_row(slot));
+        let balances = live
+            .map(|new| {
+                let balances =
+                    merge.balances.and_then(|requested| self.balances_for(requested, old.slot(), new.slot()));
+                balances.ok_or_else(|| MergeRefusal::BothRows(target.store.clone()))
+            })
+            .transpose()?;
+
+        let rows = live.into_iter().chain([old]).map(|row| self.rows.get(row.slot()));
+        let extent: u64 =
+            rows.map(|row| row.on_hand().unsigned_abs() + row.reserved + row.adjusted.unsigned_abs()).sum();
+        if extent > MAX_TOTAL
+            || slot.is_some_and(|new| holds.iter().any(|&ix| !self.can_repoint(ix, old.slot(), new)))
+        {
+            return Err(out_of_range(target));
+        }
+        let transfers = Vec::from_iter(self.open_transfers_on(old.slot()));
+        let weight =
+            transfers.len() + receipts.len() + holds.iter().map(|&ix| self.weight_of_hold(ix)).sum::<usize>();
+        if weight > MAX_MERGED_RECORDS {
+            return Err(MergeRefusal::TooManyRecords(target.store).into());
+        }
+        Ok(PlannedRow { old, target, balances, holds, transfers, receipts, weight })
+    }
+
+    /// Carts are not indexed by row, which keeps reserving cheap. They are searched only until every reserved unit is found.
+    fn open_holds_on(&self, rows: &[RowSlot]) -> BTreeMap<RowSlot, Vec<HoldSlot>> {
+        let mut found = map_of(rows.iter().map(|&row| (row, Vec::from_iter(self.indexed_holds_on(row)))));
+        let mut missing = 0;
+        for (&row, holds) in &found {
+            let indexed: u64 = holds.iter().map(|&ix| self.holds.get(ix).reserved_on(row)).sum();
+            missing += u128::from(self.rows.get(row).reserved - indexed);
+        }
+        let mut open = self.holds.open_after(HoldSortKey::default());
+        while missing > 0
+            && let Some(HoldSortKey { ix, .. }) = open.next()
+        {
+            let hold = self.holds.get(ix);
+            for (row, qty) in hold.reserved_lines().take_while(|_| hold.is_cart()) {
+                if let Some(holds) = found.get_mut(&row) {
+                    holds.push(ix);
+                    missing -= u128::from(qty);
+                }
+            }
+        }
+        debug_assert_eq!(missing, 0, "every reserved unit belongs to an open hold");
+        found
+    }
+
+    fn weight_of_hold(&self, ix: HoldSlot) -> usize {
+        let recorded = self.order_with_hold(ix).map_or(0, |order| self.orders.get(order).recorded_lines());
+        1 + (self.holds.get(ix).lines.len() + recorded) / LINES_PER_RECORD
+    }
+}

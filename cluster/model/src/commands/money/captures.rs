@@ -1,0 +1,136 @@
+//! Captures an authorized payment, and corrects the amount of a known one.
+//!
+//! A refund is not sent before its payment is captured. Say that 50 is authorized and a unit is cancelled for 10. If the shop captures 40,
+//! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
+
+use super::sharing::is_given_back;
+use crate::commands::op::requests::PaymentReport;
+use crate::commands::{Attribution, Step};
+use crate::tables::{Order, OrderSlot};
+use crate::{Amount, Inventory, OrderEventKind, Owed, PaymentId, PaymentOutcome, PaymentState};
+
+impl Order {
+    /// Records that the money of an authorization has arrived. `stated` is the amount in that report.
+    pub(super) fn mark_captured(&mut self, id: &PaymentId, stated: Option<Amount>) {
+        self.tagged.rare.uncaptured.retain(|known| known != id);
+        self.tagged.rare.authorized_amounts.extend(stated.is_none().then(|| id.clone()));
+    }
+}
+
+impl Inventory {
+    pub(super) fn capture(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) {
+        let id = paying.payment;
+        if let Some(amount) = paying.amount {
+            self.set_amount(step, by, ix, id, amount);
+        }
+        let now = self.clock.now;
+        self.change_order(ix, |order| {
+            order.mark_captured(id, paying.amount);
+            order.renew_retention(now);
+        });
+        let order = self.orders.get(ix);
+        let Some(payment) = order.payment(id).map(|known| known.payment.clone()) else { return };
+        let whole = Owed::Payment(id.clone());
+        match payment.state {
+            PaymentState::Accepted if order.progress().deposits.contains(id) => {
+                self.emit_order_event(step, by, ix, OrderEventKind::PartlyPaid, Some(&payment));
+            }
+            PaymentState::Accepted if !order.is_undone() => self.mark_paid(step, by, ix, &payment),
+            // Its void was sent or recorded, but the capture came first.
+            PaymentState::RefundDue if order.is_payable(&whole) => self.owe_again(step, by, ix, &whole),
+            PaymentState::Refunded if order.refunds().iter().all(|refund| refund.payment != *id) => {
+                self.owe_again(step, by, ix, &whole);
+            }
+            _ => self.raise_version(ix),
+        }
+        for owed in self.orders.get(ix).unpaid_refunds(id) {
+            if self.orders.get(ix).is_payable(&owed) {
+                self.announce_due(step, by, ix, &owed);
+            }
+        }
+    }
+
+    /// Records an amount that the payment's earlier reports lacked, or had only from an authorization. It emits no event of its own,
+    /// because a second `Paid` would look like a second payment.
+    pub(super) fn restate_amount(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) {
+        let (id, Some(amount)) = (paying.payment, paying.amount) else { return };
+        self.set_amount(step, by, ix, id, amount);
+        let order = self.orders.get(ix);
+        let is_only_authorized = paying.outcome == PaymentOutcome::Authorized && !order.is_uncaptured(id);
+        if order.tagged.rare.authorized_amounts.contains(id) != is_only_authorized {
+            self.change_order_tags(ix, |tags| {
+                tags.rare.authorized_amounts.retain(|known| known != id);
+                tags.rare.authorized_amounts.extend(is_only_authorized.then(|| id.clone()));
+            });
+        }
+        self.raise_version(ix);
+    }
+
+    /// Changes the amount of a payment, and its refunds with it.
+    fn set_amount(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        id: &PaymentId,
+        amount: Amount,
+    ) {
+        let order = self.orders.get(ix);
+        let Some(old) = order.payment(id).map(|known| known.payment.clone()) else { return };
+        let was_given_back = is_given_back(order, id);
+        self.change_order(ix, |order| {
+            order.payment_mut(id).into_iter().for_each(|it| it.amount = Some(amount));
+        });
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::RefundsExceedCapture) {
+            return;
+        }
+        let before = old.amount.map_or(amount.minor_units(), Amount::minor_units);
+        if before > amount.minor_units() && self.orders.get(ix).is_uncaptured(id) {
+            self.settle_by_difference(step, by, ix, id, before - amount.minor_units());
+        } else if before < amount.minor_units() && was_given_back {
+            self.give_back(step, by, ix, id.clone(), Some(amount.less(before)));
+        }
+        self.fit_refunds(step, by, ix, id);
+    }
+
+    /// Takes the part of an authorization that was not captured off its refunds, oldest first.
+    ///
+    /// Only the shop knows what a refund without an amount is worth. Any difference that is left settles the oldest of those. Later ones
+    /// may or may not have been deducted too, so a person decides. If the whole order has ended, they stay, and take all that has arrived.
+    fn settle_by_difference(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        id: &PaymentId,
+        difference: u64,
+    ) {
+        let (priced, unpriced) = self.orders.get(ix).shrinkable_refunds(id);
+        let rest = self.shrink_refunds(step, by, ix, priced, difference);
+        let order = self.orders.get(ix);
+        let currency = order.payment(id).and_then(|known| known.payment.amount).map(Amount::currency);
+        if rest > 0
+            && !order.is_undone()
+            && let [oldest, later @ ..] = &unpriced[..]
+            && let Some(Ok(nothing)) = currency.map(|currency| Amount::new(0, currency))
+        {
+            self.shrink_refund(step, by, ix, oldest, nothing);
+            for refund in later {
+                self.hold_until_priced(step, ix, refund);
+            }
+        }
+    }
+}

@@ -1,0 +1,370 @@
+//! Holds the refunds that a person must decide: those for goods which have left, and those that need an amount.
+//!
+//! Released programs pay whatever is due, and know no held state. They see a hold as a withdrawal, and a release as a new refund.
+
+use std::collections::BTreeSet;
+
+use super::refunds::{NewRefund, unused_refund_id};
+use super::sharing::{is_given_back, requested_refund, share_amount};
+use crate::collections::btree::set_of;
+use crate::commands::booking::notices::Notice;
+use crate::commands::op::content::hash_of;
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::orders::held::{RefundHold, release_hash};
+use crate::tables::{Order, OrderSlot};
+use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_DISMISSED, REFUND_HELD};
+use crate::{
+    Amount, HoldCause, Inventory, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed,
+    PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
+};
+
+const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
+const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);
+const PAID_NOTICE: &str = "held_refund_paid";
+
+/// The state of a refund after its release with `amount`.
+pub fn after_release(order: &Order, owed: &Owed, amount: Option<Amount>) -> RefundHold {
+    if amount.is_none() || amount == order.amount_of(owed) {
+        RefundHold::Released
+    } else {
+        RefundHold::Replaced(amount)
+    }
+}
+
+/// Refuses a decision on a refund that does not wait for one. A dismissal may have been a mistake.
+fn check_undecided(order: &Order, owed: &Owed) -> Result<(), Refusal> {
+    let is_undecided = matches!(order.hold_of(owed), Some(RefundHold::Held(_) | RefundHold::Dismissed));
+    match owed {
+        _ if is_undecided && !order.tagged.withdrawn.contains(owed) => Ok(()),
+        Owed::Refund(id) if order.refund(id).is_none() => Err(Refusal::UnknownRefund { refund: id.clone() }),
+        Owed::Payment(id) if order.payment(id).is_none() => {
+            Err(Refusal::UnknownPayment { order: order.id, payment: id.clone() })
+        }
+        _ => Err(order.conflict()),
+    }
+}
+
+impl Inventory {
+    /// The refunds, paid or not, for goods that have left. An item that the order never had may be a substitute for any.
+    fn refunds_for_left_goods(&self, ix: OrderSlot) -> Vec<Owed> {
+        let order = self.orders.get(ix);
+        let rows = self.uncovered_hand_overs(self.rules().held_refunds.then_some(order.id), None);
+        let left: BTreeSet<&ItemId> =
+            set_of(rows.map(|(row, _)| self.final_id(self.items.text(self.rows.get(row).item))));
+        #[cfg(feature = "planted-bugs")]
+        let left =
+            if crate::planted::is(crate::planted::Bug::RefundNotHeld) { BTreeSet::new() } else { left };
+        if left.is_empty() {
+            return Vec::new();
+        }
+        let substitutes = order
+            .tagged
+            .rare
+            .late_substitutes
+            .iter()
+            .filter(|(packed, _)| left.contains(self.final_id(packed)));
+        let left = set_of(substitutes.map(|(_, paid)| self.final_id(paid)).chain(left.iter().copied()));
+        let has_substitute = !left.is_subset(&self.items_of_order(ix));
+        let has_left = |lines: &[Line]| {
+            lines.iter().any(|line| has_substitute || left.contains(self.final_id(&line.item)))
+        };
+        // The refunds of one request share its content hash, and the rest of a payment has the hash of its id.
+        let cancellations =
+            order.refunds().iter().filter(|it| has_left(&it.lines) || has_left(order.paid_for(it)));
+        let edits = order.progress().edits.iter().filter(|it| has_left(&it.removed)).map(|it| it.content);
+        let rests =
+            order.payments.iter().filter(|_| order.is_undone()).map(|known| hash_of(&known.payment.id));
+        let requests = set_of(cancellations.map(|it| it.content).chain(edits).chain(rests));
+        let is_money = |amount: Option<Amount>| amount.is_none_or(|it| it.minor_units() > 0);
+        let refunds =
+            order.refunds().iter().filter(|it| requests.contains(&it.content) && is_money(it.amount));
+        // A second payment of a paid order is owed whatever has happened to the goods.
+        let payments = order.payments.iter().map(|known| &known.payment).filter(|it| {
+            matches!(it.state, PaymentState::RefundDue | PaymentState::Refunded)
+                && (!order.is_paid() || order.progress().deposits.contains(&it.id))
+                && is_money(it.amount)
+        });
+        refunds
+            .map(|it| Owed::Refund(it.id.clone()))
+            .chain(payments.map(|it| Owed::Payment(it.id.clone())))
+            .collect()
+    }
+
+    /// Holds the due refunds whose goods have left, and makes those due again whose hand-over no longer stands.
+    pub(crate) fn review_held_refunds(&mut self, step: &mut Step, ix: OrderSlot) {
+        let concerned = self.refunds_for_left_goods(ix);
+        let order = self.orders.get(ix);
+        let to_hold = Vec::from_iter(
+            concerned.iter().filter(|owed| order.is_unpaid(owed) && order.hold_of(owed).is_none()),
+        );
+        let to_free = order
+            .tagged
+            .rare
+            .holds
+            .iter()
+            .filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
+        let to_free = Vec::from_iter(to_free.map(|(owed, _)| owed.clone()));
+        let withdrawn = order.tagged.withdrawn.clone();
+        for owed in to_hold {
+            self.set_hold(ix, owed, Some(GOODS_LEFT));
+            if !withdrawn.contains(owed) {
+                self.announce_held(step, ix, owed);
+            }
+        }
+        for owed in &to_free {
+            self.set_hold(ix, owed, None);
+            if !withdrawn.contains(owed) {
+                self.announce_due(step, Attribution::default(), ix, owed);
+            }
+        }
+    }
+
+    /// Follows a change of the goods that have left, which may come too late to hold their refund.
+    pub(crate) fn review_paid_refunds(&self, step: &mut Step, ix: OrderSlot) {
+        let order = self.orders.get(ix);
+        let concerned = self.refunds_for_left_goods(ix);
+        if concerned.iter().any(|owed| !order.is_unpaid(owed) && order.hold_of(owed).is_none()) {
+            self.notify_of_paid_hold(step, ix);
+        } else if concerned.is_empty() {
+            step.notices.push(Notice::Close(notice_id(PAID_NOTICE, &order.id.to_string())));
+        }
+    }
+
+    /// Lets the refund that is about to be recorded under `id` wait for an amount.
+    pub(crate) fn hold_for_amount(&mut self, ix: OrderSlot, id: &RefundId) {
+        self.set_hold(ix, &Owed::Refund(id.clone()), Some(AMOUNT_NEEDED));
+    }
+
+    /// Follows the refund of all that was paid, which includes the lines that waited for an amount before position `first`.
+    pub(super) fn replace_unpriced_holds(&mut self, ix: OrderSlot, first: usize) {
+        let order = self.orders.get(ix);
+        let waiting =
+            order.refunds()[..first].iter().filter(|it| order.hold_of_refund(it) == Some(AMOUNT_NEEDED));
+        for owed in Vec::from_iter(waiting.map(|it| Owed::Refund(it.id.clone()))) {
+            self.set_hold(ix, &owed, Some(RefundHold::Replaced(None)));
+        }
+    }
+
+    /// Holds a refund that was just recorded, if it must wait. No event then shows it as due.
+    pub(super) fn hold_new_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        refund: &Refund,
+    ) -> bool {
+        let owed = Owed::Refund(refund.id.clone());
+        if !self.orders.get(ix).is_suspended(&owed) && self.refunds_for_left_goods(ix).contains(&owed) {
+            self.set_hold(ix, &owed, Some(GOODS_LEFT));
+        }
+        if self.orders.get(ix).is_payable(&owed) {
+            return false;
+        }
+        if !refund.lines.is_empty() {
+            let detail =
+                OrderEventDetail { part: OrderPart::Refund(refund.id.clone()), lines: refund.lines.clone() };
+            self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
+        }
+        self.announce_held(step, ix, &owed);
+        true
+    }
+
+    /// Holds a refund that is about to become due, if its goods have left and no person has decided on it. Returns whether it has.
+    pub(super) fn hold_if_goods_left(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) -> bool {
+        let must_wait =
+            self.orders.get(ix).hold_of(owed).is_none() && self.refunds_for_left_goods(ix).contains(owed);
+        if must_wait {
+            self.set_hold(ix, owed, Some(GOODS_LEFT));
+            self.announce_held(step, ix, owed);
+        }
+        must_wait
+    }
+
+    /// Lets a recorded refund wait for an amount, unless it is held already.
+    pub(super) fn hold_until_priced(&mut self, step: &mut Step, ix: OrderSlot, id: &RefundId) {
+        let owed = Owed::Refund(id.clone());
+        if !self.orders.get(ix).is_suspended(&owed) {
+            self.hold_for_amount(ix, id);
+            self.announce_held(step, ix, &owed);
+        }
+    }
+
+    pub(crate) fn release_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+        amount: Option<Amount>,
+    ) -> Decision {
+        let known = self.orders.get(ix);
+        check_undecided(known, owed)?;
+        let hold = after_release(known, owed, amount);
+        let RefundHold::Replaced(Some(amount)) = hold else {
+            // Other refunds may have used the money of a dismissed one.
+            if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (known.hold_of(owed), owed)
+                && let Some(Refund { amount: Some(amount), payment, .. }) = known.refund(id)
+            {
+                share_amount(known, *amount, Some(payment))?;
+            }
+            let is_unpriced = known.hold_of(owed) == Some(AMOUNT_NEEDED);
+            let may_fall_short = is_unpriced && known.accounts().len() > 1;
+            self.set_hold(ix, owed, Some(hold));
+            self.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
+            self.announce_due(step, by, ix, owed);
+            if may_fall_short {
+                self.notify_of_cap(step, ix);
+            }
+            return Ok(Success::applied(OutcomeRef::Order(ix)));
+        };
+        if amount.minor_units() == 0 {
+            return Err(Refusal::QuantityOutOfRange { row: None });
+        }
+        let mut order = known.clone();
+        order.set_hold(owed, Some(hold));
+        let only = if let Owed::Payment(payment) = owed { Some(payment) } else { None };
+        if let Some(payment) = only {
+            // Accepting any other payment would mean that it has bought the order.
+            if !order.progress().deposits.contains(payment) {
+                return Err(order.conflict());
+            }
+            for known in order.payments.iter_mut().filter(|known| known.payment.id == *payment) {
+                known.payment.state = PaymentState::Accepted;
+            }
+        }
+        let shares = share_amount(&order, amount, only)?;
+        let content = release_hash(owed, amount);
+        let id = unused_refund_id(&order, content);
+        self.change_order(ix, |known| *known = order);
+        self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    pub(crate) fn dismiss_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        let is_due =
+            order.is_unpaid(owed) && !order.is_suspended(owed) && !order.tagged.withdrawn.contains(owed);
+        if !(is_due && self.rules().refunds_follow_provider) {
+            check_undecided(order, owed)?;
+        }
+        // The end of the order gave back only what this refund had left.
+        let earlier = requested_refund(order, owed)
+            .filter(|it| is_due && order.is_undone() && it.seq.0 < order.status_seq);
+        let freed = earlier.map(|it| (it.payment.clone(), it.amount, is_given_back(order, &it.payment)));
+        let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
+        self.set_hold(ix, owed, Some(RefundHold::Dismissed));
+        if self.rules().refunds_explained {
+            let reason = Reason::new(REFUND_DISMISSED).ok();
+            let by = Attribution { reason: reason.as_ref(), ..by };
+            self.announce_withdrawn(step, by, ix, owed);
+        } else {
+            self.raise_version(ix);
+        }
+        match freed {
+            Some((payment, amount @ Some(_), true)) => self.give_back(step, by, ix, payment, amount),
+            Some(_) => self.notify_of_shortfall(step, ix),
+            None if has_shrunk_others => self.notify_of_shortfall(step, ix),
+            None => {}
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Follows the payment of a refund, which may have been on its way when it was held.
+    pub(super) fn note_if_held(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
+        let order = self.orders.get(ix);
+        if order.is_suspended(paid) {
+            let have_left =
+                || !self.rules().refunds_follow_provider || self.refunds_for_left_goods(ix).contains(paid);
+            match order.hold_of(paid) {
+                Some(AMOUNT_NEEDED) => {}
+                Some(RefundHold::Revoked) => self.notify_of_needless_refund(step, ix),
+                Some(RefundHold::Dismissed) if !have_left() => self.notify_of_needless_refund(step, ix),
+                _ => self.notify_of_paid_hold(step, ix),
+            }
+            self.set_hold(ix, paid, Some(RefundHold::Released));
+        }
+    }
+
+    fn notify_of_paid_hold(&self, step: &mut Step, ix: OrderSlot) {
+        self.notify(
+            step,
+            ix,
+            PAID_NOTICE,
+            "was refunded although its goods have left. Ask the buyer to pay for them or to return them",
+        );
+    }
+
+    pub(super) fn notify_of_needless_refund(&self, step: &mut Step, ix: OrderSlot) {
+        let text = "has a refund that was paid although it was withdrawn, or although its payment was revoked. Ask the buyer for it back";
+        self.notify(step, ix, "withdrawn_refund_paid", text);
+    }
+
+    fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
+        let now = self.clock.now;
+        self.change_order(ix, |order| {
+            order.set_hold(owed, hold);
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+    }
+
+    fn announce_held(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) {
+        let order = self.orders.get(ix);
+        debug_assert!(order.is_unpaid(owed) && !order.is_payable(owed), "a held refund is unpaid");
+        let reason =
+            Reason::new(if order.is_suspended(owed) { REFUND_HELD } else { REFUND_AWAITS_CAPTURE }).ok();
+        let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
+        self.announce_withdrawn(step, by, ix, owed);
+    }
+
+    pub(super) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+        debug_assert!(
+            !self.orders.get(ix).is_suspended(owed) && self.orders.get(ix).is_unpaid(owed),
+            "a refund that becomes due is neither held nor paid"
+        );
+        if self.orders.get(ix).awaits_capture(owed) {
+            return self.raise_version(ix);
+        }
+        let kind = match owed {
+            Owed::Payment(_) => OrderEventKind::RefundDue,
+            Owed::Refund(_) => OrderEventKind::LinesCancelled,
+        };
+        self.announce_owed(step, by, ix, owed, kind);
+    }
+
+    pub(super) fn announce_withdrawn(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+    ) {
+        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+    }
+
+    pub(super) fn announce_owed(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+        kind: OrderEventKind,
+    ) {
+        match owed {
+            Owed::Payment(id) => {
+                let payment = self.orders.get(ix).payment(id).map(|known| known.payment.clone());
+                self.emit_order_event(step, by, ix, kind, payment.as_ref());
+            }
+            Owed::Refund(id) => {
+                if let Some(refund) = self.orders.get(ix).refund(id).cloned() {
+                    self.emit_refund_event(step, by, ix, kind, refund);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! Takes the goods of an order for its final payment, or commits them without one.
+
+use crate::commands::op::Timing;
+use crate::commands::op::requests::{Conditions, PaymentReport};
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::{Order, OrderSlot};
+use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
+
+/// Whether an expired order may reserve its goods again. If it had deposits, they are gone, so the rest of the price cannot buy it.
+fn may_reacquire(order: &Order) -> bool {
+    order.progress().deposits.is_empty()
+}
+
+/// Why no payment can buy an order any more, whatever its goods.
+pub(super) fn closing_cause(order: &Order) -> Option<RefundCause> {
+    match order.status {
+        OrderStatus::Cancelled => Some(RefundCause::OrderCancelled),
+        _ => order.is_paid().then_some(RefundCause::AlreadyPaid),
+    }
+}
+
+impl Inventory {
+    /// Sells or commits the goods of an order for its final payment. The error is no refusal, because the buyer has already paid.
+    pub(super) fn buy_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) -> Result<(), RefundCause> {
+        let order = self.orders.get(ix);
+        closing_cause(order).map_or(Ok(()), Err)?;
+        let taken = match order.status {
+            OrderStatus::Expired if !paying.reacquire || !may_reacquire(order) => {
+                return Err(RefundCause::OrderExpired);
+            }
+            OrderStatus::Placed | OrderStatus::Expired if self.may_be_for_other_lines(ix, paying) => {
+                return Err(RefundCause::LinesChanged);
+            }
+            OrderStatus::Placed => self.take_reserved_goods(step, by, ix, paying),
+            OrderStatus::Expired => {
+                self.take_expired_goods(step, by, ix, paying.taking.timing, paying.checks.refuses_short)
+            }
+            // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
+            _ => Ok(()),
+        };
+        taken.map_err(|refusal| match refusal.launch() {
+            Some(launch) => RefundCause::Launch(launch.cause),
+            None if self.stopped_items_of(Target::Order(self.orders.get(ix).id)).is_empty() => {
+                RefundCause::InsufficientStock
+            }
+            None => RefundCause::SaleStopped,
+        })
+    }
+
+    /// Holdfast has no prices, so only the report can say that a payment is for the lines of an order that has grown.
+    fn may_be_for_other_lines(&self, ix: OrderSlot, paying: &PaymentReport<'_>) -> bool {
+        let order = self.orders.get(ix);
+        (order.tagged.rare.has_grown && paying.hold.is_none() && paying.checks.expected.is_empty())
+            || paying.hold.is_some_and(|seen| seen != order.hold)
+            || self.check_expected_hold(order.id, paying.checks.expected, self.hold_of(ix)).is_err()
+    }
+
+    fn take_reserved_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        paying: &PaymentReport<'_>,
+    ) -> Result<(), Refusal> {
+        let refuses_short = paying.checks.refuses_short;
+        #[cfg(feature = "planted-bugs")]
+        let refuses_short = refuses_short
+            && !(paying.outcome == crate::PaymentOutcome::Authorized
+                && crate::planted::is(crate::planted::Bug::AuthorizedForGoodsThatAreGone));
+        if refuses_short {
+            self.supply_short_lines(step, by, ix)?;
+        }
+        self.reserve_sold_units(step, ix)?;
+        if self.commits_at_payment(ix) {
+            self.commit(step, by, self.hold_of(ix));
+        } else {
+            self.sell_parts(step, by, self.hold_of(ix), None, paying.taking)?;
+        }
+        Ok(())
+    }
+
+    /// Reserves the goods of an expired order again, and sells or commits them. With `may_move`, its group may supply them.
+    fn take_expired_goods(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        timing: Timing,
+        may_move: bool,
+    ) -> Result<(), Refusal> {
+        let hold = self.hold_of(ix);
+        let have_left = timing.is_fact() && !self.orders.get(ix).is_deferred() && !by.within_launches;
+        let launches = self.plan_reacquisition(step, hold, None, have_left)?;
+        if self.commits_at_payment(ix) {
+            if let Err(refusal) = self.reopen(step, by, hold, timing)
+                && !(may_move && self.reacquire_from_group(step, by, ix))
+            {
+                return Err(refusal);
+            }
+            self.commit(step, by, self.hold_of(ix));
+        } else {
+            self.reacquire(step, by, hold, None, timing)?;
+        }
+        self.count_units(self.hold_of(ix), launches);
+        self.queue_order(ix, |_| true);
+        Ok(())
+    }
+
+    pub(super) fn commits_at_payment(&self, ix: OrderSlot) -> bool {
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment) {
+            return false;
+        }
+        self.orders.get(ix).is_deferred()
+    }
+
+    /// Commits a deferred order without a payment.
+    pub(crate) fn commit_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        conditions: Conditions,
+        refuses_short: bool,
+        reacquire: bool,
+    ) -> Decision {
+        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
+        let status = order.status;
+        let may_commit = match status {
+            OrderStatus::Placed => true,
+            OrderStatus::Expired => reacquire && may_reacquire(order),
+            OrderStatus::Committed => order.tagged.rare.is_withheld,
+            OrderStatus::Paid | OrderStatus::Fulfilled | OrderStatus::Cancelled => false,
+        };
+        if !may_commit || !order.is_deferred() {
+            return Err(order.conflict());
+        }
+        self.check_conditions(conditions, hold, None)?;
+        if status == OrderStatus::Expired {
+            self.take_expired_goods(step, by, ix, Timing::Decision, refuses_short)?;
+        } else if status == OrderStatus::Placed {
+            if refuses_short {
+                self.supply_short_lines(step, by, ix)?;
+            }
+            self.reserve_sold_units(step, ix)?;
+            self.commit(step, by, self.hold_of(ix));
+        }
+        self.mark_committed(step, by, ix, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Follows the commit of an order's units, which an `authorization` may have caused.
+    pub(super) fn mark_committed(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        authorization: Option<&Payment>,
+    ) {
+        let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
+        self.change_order(ix, |order| {
+            (order.status, order.status_seq, order.ended_at) = (OrderStatus::Committed, seq.0, None);
+            order.progress_mut().committed_at = Some(now);
+            order.clear_to_leave();
+        });
+        self.emit_order_event(step, by, ix, OrderEventKind::Committed, authorization);
+    }
+}

@@ -1,0 +1,149 @@
+//! Payments that have brought no money after all, as when a capture fails or an authorization lapses.
+//!
+//! An order of which nothing has left awaits payment again. Any other has a payment due, and its remaining units stay in their stores
+//! until it is paid or committed. Holdfast has no prices, so the order is unpaid even if only a deposit was revoked.
+
+use crate::commands::holds::deadlines::NewDeadline;
+use crate::commands::{Attribution, Step};
+use crate::tables::orders::held::RefundHold;
+use crate::tables::{HoldSlot, OrderSlot, signed};
+use crate::{
+    Cause, HoldKind, Inventory, MovementKind, OrderEventKind, OrderStatus, Owed, Payment, PaymentId,
+    PaymentState, Reason, USUAL_TTL_MS,
+};
+
+/// The reason on the movements that turn committed units into reserved ones.
+const PAYMENT_REVOKED: &str = "the order's payment was revoked";
+
+impl Inventory {
+    pub(super) fn revoke_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        id: &PaymentId,
+    ) {
+        let (order, whole) = (self.orders.get(ix), Owed::Payment(id.clone()));
+        let known = order.payment(id).map(|known| known.payment.clone());
+        let state = known.as_ref().map(|known| known.state);
+        let paid = order.refunds().iter().filter(|it| it.payment == *id && !it.is_due());
+        if (state == Some(PaymentState::Refunded) && !order.is_uncaptured(id))
+            || paid.map(|it| it.amount).any(|amount| amount.is_none_or(|it| it.minor_units() > 0))
+        {
+            self.notify_of_needless_refund(step, ix);
+        }
+        let refunds = order.unpaid_refunds(id);
+        for owed in refunds.iter().chain([&whole]) {
+            if self.orders.get(ix).is_payable(owed) {
+                self.announce_withdrawn(step, by, ix, owed);
+            }
+        }
+        let (seq, now) = (self.clock.last_seq.next(), self.clock.now);
+        self.change_order(ix, |order| {
+            refunds.iter().for_each(|owed| order.set_hold(owed, Some(RefundHold::Revoked)));
+            order.set_hold(&whole, None);
+            order.set_key(&whole, None);
+            order.tagged.withdrawn.retain(|owed| *owed != whole && !refunds.contains(owed));
+            order.tagged.rests_owed.retain(|known| known != id);
+            if order.progress().charged_back.contains(id) {
+                order.progress_mut().charged_back.retain(|known| known != id);
+            }
+            let rare = &mut *order.tagged.rare;
+            rare.uncaptured.retain(|known| known != id);
+            rare.authorized_amounts.retain(|known| known != id);
+            rare.refund_causes.retain(|(known, _)| known != id);
+            rare.revoked.push(id.clone());
+            order.upsert_payment(Payment { id: id.clone(), state: PaymentState::Failed, amount: None }, seq);
+            order.renew_retention(now);
+        });
+        if state == Some(PaymentState::Accepted) {
+            self.make_unpaid(step, by, ix);
+        }
+        let payment =
+            known.unwrap_or_else(|| Payment { id: id.clone(), state: PaymentState::Failed, amount: None });
+        self.emit_order_event(step, by, ix, OrderEventKind::PaymentRevoked, Some(&payment));
+    }
+
+    /// Takes back what an accepted payment has done for its order. The caller emits the event next.
+    fn make_unpaid(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::RevokedOrderStaysPaid) {
+            return;
+        }
+        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
+        let has_left = self.holds.get(hold).lines.iter().any(|line| line.confirmed > 0)
+            || !order.tagged.rare.uncovered.is_empty()
+            || order.returns().iter().any(|part| !part.lines.is_empty());
+        let default_ms =
+            Some(self.config.retention.unpaid_order_ms).filter(|&ms| ms > 0).unwrap_or(USUAL_TTL_MS);
+        let at = Some(self.clock.now.plus(default_ms.min(self.config.max_ttl_ms)));
+        let deadline = NewDeadline { at, is_default: true };
+        let status = match order.status {
+            OrderStatus::Placed => {
+                // Its deposits have kept its deadline away.
+                if order.accepted().next().is_none() && self.holds.get(hold).terms.has_default_deadline {
+                    self.set_deadline(step, by, hold, deadline);
+                }
+                return;
+            }
+            _ if !order.awaits_fulfillment() => order.status,
+            _ if has_left => OrderStatus::Committed,
+            _ => {
+                self.uncommit(step, by, hold, deadline);
+                OrderStatus::Placed
+            }
+        };
+        let seq = self.clock.last_seq.next();
+        self.change_order(ix, |order| {
+            // What the buyer has paid besides now counts towards the price, and goes back if the order ends unpaid.
+            let finals =
+                Vec::from_iter(order.final_payments().map(|it| it.id.clone()).filter(|_| !order.is_undone()));
+            order.progress_mut().deposits.extend_from_slice(&finals);
+            order.tagged.rare.former_finals.extend(finals);
+            if order.is_deferred() && !order.is_paid() {
+                order.extension.get_or_insert_default().paid_at = None;
+            }
+            if status == OrderStatus::Placed {
+                let progress = order.progress_mut();
+                (progress.committed_at, progress.picks, progress.ready) = Default::default();
+            }
+            order.tagged.rare.is_withheld = matches!(status, OrderStatus::Committed | OrderStatus::Fulfilled);
+            if status != order.status {
+                (order.status, order.status_seq) = (status, seq.0);
+            }
+        });
+    }
+
+    /// Turns the committed units of a hold into reserved ones that expire.
+    fn uncommit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, deadline: NewDeadline) {
+        let reason = Reason::new(PAYMENT_REVOKED).ok();
+        let by = Attribution { reason: reason.as_ref(), ..by };
+        let (hold, committed) = (self.holds.get(ix), self.cause_of_hold(ix));
+        let reserved = Cause::Hold { hold: hold.id, expires_at: deadline.at, order: hold.order };
+        for (row, qty) in Vec::from_iter(hold.reserved_lines()) {
+            let preordered = self.extras.get(row).preordered;
+            self.unreserve(
+                step,
+                by,
+                row,
+                qty,
+                (MovementKind::Released, committed.clone(), HoldKind::Committed),
+            );
+            let row = self.kept_row(step, by, row);
+            self.book_with(
+                step,
+                by,
+                row,
+                (MovementKind::Reserved, signed(qty), reserved.clone()),
+                |_, extra| {
+                    extra.preordered = preordered;
+                },
+            );
+        }
+        let last_seq = self.clock.last_seq.0;
+        self.change_hold(ix, |hold| {
+            (hold.kind, hold.deadline, hold.last_seq) = (HoldKind::Reservation, deadline.at.into(), last_seq);
+            hold.terms.has_default_deadline = deadline.is_default;
+        });
+    }
+}

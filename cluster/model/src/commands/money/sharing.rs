@@ -1,0 +1,156 @@
+//! Decides which payments a refund draws on, whether it comes from a cancellation, an edit or a request of its own. No payment gives
+//! back more than it brought.
+//!
+//! Holdfast has no prices. A refund without an amount is therefore priced by its recipient, up to the rest of its payment, and no
+//! amount can be promised from that payment until the recipient has said what it paid.
+
+use crate::tables::Order;
+use crate::tables::orders::accounts::Account;
+use crate::tables::orders::held::RefundHold;
+use crate::{Amount, Currency, MAX_TOTAL, Owed, PaymentId, Refund, Refusal};
+
+/// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
+pub type Share = (PaymentId, Option<Amount>);
+
+/// The refunds for a cancellation.
+pub struct RefundPlan {
+    /// There is at least one.
+    pub shares: Vec<Share>,
+    pub extent: Extent,
+}
+
+impl RefundPlan {
+    /// Lets a person price the lines in place of the refund's recipient. A plan that gives everything back needs no price.
+    pub fn held_if_unpriced(self) -> Self {
+        let is_unpriced = matches!((&self.extent, &self.shares[..]), (Extent::Lines { .. }, [(_, None)]));
+        if is_unpriced { Self { extent: Extent::Held, ..self } } else { self }
+    }
+}
+
+/// How much of the order's money a cancellation gives back.
+pub enum Extent {
+    /// The shares, and nothing follows from them.
+    Shares,
+    /// The price of the lines, up to the rest of one payment. That may fall short while other payments have money.
+    Lines { may_fall_short: bool },
+    /// Nothing until a person has stated an amount, because the lines may cost more than any one payment brought.
+    NeedsAmount { remaining: Amount },
+    /// Nothing until a person has stated an amount, because the caller cannot state one.
+    Held,
+    /// All of it. The rests of the listed payments follow once they are known.
+    Everything { rests_owed: Vec<PaymentId> },
+}
+
+/// Takes a stated amount from the order's accounts in turn, or from that of the `only` payment.
+pub fn share_amount(order: &Order, amount: Amount, only: Option<&PaymentId>) -> Result<Vec<Share>, Refusal> {
+    let mut accounts = order.accounts();
+    accounts.retain(|it| only.is_none_or(|only| only == it.payment));
+    let has_currency = |it: &&Account<'_>| it.rest.is_none_or(|rest| rest.currency() == amount.currency());
+    let Some(first) = accounts.iter().find(has_currency) else {
+        let currency = accounts.iter().find_map(|it| it.rest).unwrap_or(amount).currency();
+        return Err(Refusal::RefundExceedsPayment { remaining: total_in(&rests(&accounts), currency) });
+    };
+    // A payment of unknown amount cannot be checked. It is trusted if the caller names it, or if it is a paid order's first account.
+    let is_trusted = accounts[0].rest.is_none() && (only.is_some() || order.is_paid());
+    if amount.minor_units() == 0 || is_trusted {
+        return Ok(vec![(first.payment.clone(), Some(amount))]);
+    }
+    share_out(amount, &rests(accounts.iter().filter(|it| !it.has_unpriced))).ok_or_else(|| {
+        let remaining = total_in(&rests(&accounts), amount.currency());
+        if amount.minor_units() <= remaining.minor_units() {
+            Refusal::RefundsMixed { remaining, needs_amount: false }
+        } else {
+            Refusal::RefundExceedsPayment { remaining }
+        }
+    })
+}
+
+/// Plans a cancellation that states no amount, for an order that has an account. `takes_all` tells whether no unit stays open, and
+/// `is_unfulfilled` whether none has left.
+pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> RefundPlan {
+    let (empty, funded): (Vec<_>, Vec<_>) = order.accounts().into_iter().partition(Account::is_empty);
+    let lines = Extent::Lines { may_fall_short: funded.len() > 1 };
+    let unpriced = |account: &Account<'_>| vec![(account.payment.clone(), None)];
+    let Some(first) = funded.first() else {
+        return RefundPlan { shares: rests(empty.first()), extent: lines };
+    };
+    let Some(rest) = first.rest.filter(|_| funded.iter().all(|it| it.rest.is_some())) else {
+        return RefundPlan { shares: unpriced(first), extent: lines };
+    };
+    let is_shared = order.accepted().nth(1).is_some();
+
+    let comparable = |it: &&Account<'_>| it.rest.filter(|it| it.currency() == rest.currency());
+    let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
+    if !takes_all && is_shared && !order.has_unpriced_cancellation() {
+        let remaining = total_in(&rests(&funded), rest.currency());
+        return RefundPlan { shares: unpriced(largest), extent: Extent::NeedsAmount { remaining } };
+    }
+    if !takes_all || !is_unfulfilled || keeps_money(order) {
+        return RefundPlan { shares: unpriced(largest), extent: lines };
+    }
+    // The recipient goes on pricing the lines of a single payment, whether or not it has reported the earlier amounts yet.
+    let is_unpriced =
+        |it: &&Account<'_>| it.has_unpriced || (!is_shared && order.has_unpriced_cancellation());
+    let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(is_unpriced);
+    RefundPlan {
+        shares: if now.is_empty() { unpriced(largest) } else { rests(now) },
+        extent: Extent::Everything { rests_owed: later.iter().map(|it| it.payment.clone()).collect() },
+    }
+}
+
+/// The refund that `owed` names, if it is for no units. The refunds of one request share its content hash.
+pub(super) fn requested_refund<'a>(order: &'a Order, owed: &Owed) -> Option<&'a Refund> {
+    let Owed::Refund(id) = owed else { return None };
+    order.refund(id).filter(|known| {
+        order.refunds().iter().all(|it| it.content != known.content || it.lines.is_empty())
+            && order.progress().edits.iter().all(|edit| edit.content != known.content)
+    })
+}
+
+/// Whether an order has ended, and has promised all of a payment back.
+pub(super) fn is_given_back(order: &Order, id: &PaymentId) -> bool {
+    order.is_undone()
+        && order.refundable().any(|it| it.id == *id && order.account(it).is_empty())
+        && !keeps_money(order)
+}
+
+/// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
+pub(super) fn keeps_money(order: &Order) -> bool {
+    let (progress, rare) = (order.progress(), &order.tagged.rare);
+    let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
+    let is_free = |refund: &Refund| {
+        refund.amount.is_some_and(|amount| amount.minor_units() == 0) && !rare.settled.contains(&refund.id)
+    };
+    let is_for_units = |owed: &Owed| order.is_undone() || requested_refund(order, owed).is_none();
+    progress.cancellations.iter().any(|known| known.was_paid)
+        || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed))
+        || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
+}
+
+fn rests<'a>(accounts: impl IntoIterator<Item = &'a Account<'a>>) -> Vec<Share> {
+    accounts.into_iter().map(|account| (account.payment.clone(), account.rest)).collect()
+}
+
+/// Takes `amount` from the `rests` of the payments in turn, or returns `None` if those in its currency do not cover it.
+pub fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
+    let (mut missing, mut shares) = (amount.minor_units(), Vec::new());
+    for (payment, rest) in rests {
+        let covered = rest.filter(|rest| rest.currency() == amount.currency()).map_or(0, Amount::minor_units);
+        let units = covered.min(missing);
+        if units > 0 {
+            missing -= units;
+            shares.push((payment.clone(), Amount::new(units, amount.currency()).ok()));
+        }
+    }
+    debug_assert!(
+        missing > 0 || total_in(&shares, amount.currency()) == amount,
+        "the shares of a refund add up to it"
+    );
+    (missing == 0).then_some(shares)
+}
+
+pub fn total_in(rests: &[Share], currency: Currency) -> Amount {
+    let amounts = rests.iter().filter_map(|(_, rest)| rest.filter(|rest| rest.currency() == currency));
+    let total = amounts.fold(0, |sum, rest| (sum + rest.minor_units()).min(MAX_TOTAL));
+    Amount::new(total, currency).expect("the total is capped")
+}

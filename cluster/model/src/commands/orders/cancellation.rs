@@ -1,0 +1,319 @@
+//! Cancels an unpaid order, or open units of a committed one.
+
+use crate::commands::money::chargebacks::new_chargebacks;
+use crate::commands::money::refunds::{NewRefund, unused_refund_id};
+use crate::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
+use crate::commands::op::content::{Unrefunded, hash_of};
+use crate::commands::op::lines::{LineVec, MergedLine, merge};
+use crate::commands::op::requests::{CancelRequest, Conditions};
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::{EndedBy, Order, OrderSlot};
+use crate::{
+    Cancellation, HoldStatus, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus,
+    Owed, PaymentId, RefundId, Refusal, Seq,
+};
+use std::borrow::Cow;
+
+/// A cancellation that can no longer be refused.
+pub struct CancelPlan<'a> {
+    /// The payments of whose chargeback the request is the first report.
+    pub charged_back: Vec<PaymentId>,
+    pub effect: CancelEffect<'a>,
+}
+
+pub enum CancelEffect<'a> {
+    /// The order awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
+    Unpaid {
+        is_expired: bool,
+    },
+    /// The order is committed but unpaid or wholly charged back, or its caller has waived the refund.
+    Unrefunded(UnrefundedCancellation<'a>),
+    Refunded(RefundedCancellation<'a>),
+}
+
+/// The open units that a cancellation releases.
+pub struct CancelledUnits<'a> {
+    /// The lines of the request, unless it is for all open units.
+    pub requested: Option<LineVec<MergedLine<'a>>>,
+    pub lines: Vec<Line>,
+    /// Whether no unit stays open.
+    pub takes_all: bool,
+    /// Whether no unit of the order has left.
+    pub is_unfulfilled: bool,
+}
+
+pub struct UnrefundedCancellation<'a> {
+    pub units: CancelledUnits<'a>,
+    pub id: RefundId,
+    /// Whether the lines may cost more than was charged back, which matters if another payment is reported later.
+    pub is_unpriced: bool,
+}
+
+pub struct RefundedCancellation<'a> {
+    pub requested: Option<LineVec<MergedLine<'a>>>,
+    pub refund: NewRefund,
+    /// The hash from which the refund's key derives, unless its id is its key.
+    pub key_content: Option<u64>,
+    pub extent: Extent,
+}
+
+impl Inventory {
+    pub(crate) fn cancel(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        if !self.rules().held_refunds {
+            return self.cancel_before_holds(step, by, ix, request, conditions);
+        }
+        let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
+            self.plan_refunded(order, request, units)
+        })?;
+        self.record_chargebacks(ix, &plan.charged_back);
+        self.price_substitutes(ix, &plan.effect);
+        self.apply_cancellation(step, by, ix, request, plan.effect);
+        for payment in &plan.charged_back {
+            self.withdraw_refunds(step, by, ix, payment);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Decides a cancellation. If money is owed, `plan_refunded` gets the order as it is after the request's chargebacks.
+    pub(crate) fn plan_cancellation<'a>(
+        &self,
+        ix: OrderSlot,
+        request: CancelRequest<'a>,
+        conditions: Conditions,
+        plan_refunded: impl FnOnce(&Order, CancelledUnits<'a>) -> Result<RefundedCancellation<'a>, Refusal>,
+    ) -> Result<CancelPlan<'a>, Refusal> {
+        let mut order = Cow::Borrowed(self.orders.get(ix));
+        let charged_back = new_chargebacks(&order, request.charged_back)?;
+        if !charged_back.is_empty() {
+            order.to_mut().progress_mut().charged_back.extend_from_slice(&charged_back);
+        }
+        if !order.awaits_fulfillment() {
+            let effect = plan_unpaid(&order, request)?;
+            self.check_conditions(conditions, self.hold_of(ix), None)?;
+            return Ok(CancelPlan { charged_back, effect });
+        }
+        self.check_conditions(conditions, self.hold_of(ix), request.lines)?;
+        let units = self.cancelled_units(ix, request.lines)?;
+        let effect = if owes_refund(&order, request) {
+            CancelEffect::Refunded(plan_refunded(&order, units)?)
+        } else {
+            let id = self.cancellation_id(&order, request, &units.lines);
+            let is_unpriced = order.is_paid() && !request.no_refund && request.amount.is_none();
+            CancelEffect::Unrefunded(UnrefundedCancellation { units, id, is_unpriced })
+        };
+        Ok(CancelPlan { charged_back, effect })
+    }
+
+    fn cancelled_units<'a>(
+        &self,
+        ix: OrderSlot,
+        lines: Option<&'a [Line]>,
+    ) -> Result<CancelledUnits<'a>, Refusal> {
+        let order = self.orders.get(ix);
+        let hold = self.hold_of(ix);
+        let requested = lines.map(merge).transpose()?;
+        let refunded = order.refunds().iter().map(|known| known.lines.len());
+        let unrefunded = order.progress().cancellations.iter().map(|known| known.lines.len());
+        Ok(CancelledUnits {
+            lines: self.open_units(ix, requested.as_deref(), refunded.chain(unrefunded).sum())?,
+            takes_all: requested.as_deref().is_none_or(|lines| self.reserves_exactly(hold, lines)),
+            is_unfulfilled: self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0),
+            requested,
+        })
+    }
+
+    pub(crate) fn plan_refunded<'a>(
+        &self,
+        order: &Order,
+        request: CancelRequest<'_>,
+        units: CancelledUnits<'a>,
+    ) -> Result<RefundedCancellation<'a>, Refusal> {
+        let plan = match request.amount {
+            Some(amount) => RefundPlan { shares: share_amount(order, amount, None)?, extent: Extent::Shares },
+            None => share_lines(order, units.takes_all, units.is_unfulfilled),
+        };
+        let plan = if request.hold_refund { plan.held_if_unpriced() } else { plan };
+        Ok(self.refunded_cancellation(order, request, units, plan))
+    }
+
+    /// Gives the refund for `units` its id and its key.
+    pub(crate) fn refunded_cancellation<'a>(
+        &self,
+        order: &Order,
+        request: CancelRequest<'_>,
+        CancelledUnits { requested, lines, .. }: CancelledUnits<'a>,
+        RefundPlan { shares, extent }: RefundPlan,
+    ) -> RefundedCancellation<'a> {
+        let id = self.cancellation_id(order, request, &lines);
+        let key_content = request.refund.map(|_| request.merged_hash(&lines));
+        let refund = NewRefund { id, content: self.content(&request), lines, shares };
+        RefundedCancellation { requested, refund, key_content, extent }
+    }
+
+    fn cancellation_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
+        request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, lines))
+    }
+
+    pub(crate) fn record_chargebacks(&mut self, ix: OrderSlot, payments: &[PaymentId]) {
+        if !payments.is_empty() {
+            self.change_order(ix, |order| order.progress_mut().charged_back.extend_from_slice(payments));
+        }
+    }
+
+    pub(crate) fn apply_cancellation(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        effect: CancelEffect<'_>,
+    ) {
+        match effect {
+            CancelEffect::Unpaid { is_expired } => self.cancel_unpaid(step, by, ix, request, is_expired),
+            CancelEffect::Unrefunded(plan) => self.cancel_unrefunded(step, by, ix, request, plan),
+            CancelEffect::Refunded(plan) => self.cancel_refunded(step, by, ix, plan),
+        }
+    }
+
+    fn cancel_unpaid(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        is_expired: bool,
+    ) {
+        debug_assert!(
+            !self.orders.get(ix).is_paid(),
+            "a paid order is cancelled with a refund or a record of why it has none"
+        );
+        let kind = if is_expired {
+            self.change_hold(self.hold_of(ix), |hold| {
+                hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
+                hold.ended_by = Some(EndedBy::Release);
+            });
+            OrderEventKind::CancelledAfterExpiry
+        } else {
+            self.end_sold_units(self.hold_of(ix), false);
+            self.release_cancelled(step, by, ix, None);
+            OrderEventKind::Cancelled
+        };
+        self.set_status(ix, OrderStatus::Cancelled);
+        self.emit_order_event(step, by, ix, kind, None);
+        if !is_expired && !request.no_refund {
+            self.refund_deposits(step, by, ix);
+        }
+        self.void_waiting_authorizations(step, by, ix);
+        if let Some(content) = request.unpaid_hash(self.rules()) {
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().cancellation = Some(content);
+            });
+        }
+    }
+
+    fn cancel_refunded(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        plan: RefundedCancellation<'_>,
+    ) {
+        debug_assert!(!plan.refund.shares.is_empty(), "a refund draws on a payment");
+        let first = self.orders.get(ix).refunds().len();
+        if let Some(content) = plan.key_content {
+            self.assign_refund_key(ix, Owed::Refund(plan.refund.id.clone()), content);
+        }
+        self.release_cancelled(step, by, ix, plan.requested.as_deref());
+        self.end_cancelled(step, by, ix);
+        if let Extent::NeedsAmount { .. } | Extent::Held = plan.extent {
+            self.hold_for_amount(ix, &plan.refund.id);
+        }
+        self.record_refunds(step, by, ix, plan.refund);
+        self.follow_up_refunds(step, by, ix, plan.extent, first);
+        self.update_picks(step, by, ix, &[]);
+    }
+
+    fn cancel_unrefunded(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request: CancelRequest<'_>,
+        UnrefundedCancellation { units, id, is_unpriced }: UnrefundedCancellation<'_>,
+    ) {
+        self.release_cancelled(step, by, ix, units.requested.as_deref());
+        self.end_cancelled(step, by, ix);
+        let record = Cancellation {
+            id: id.clone(),
+            lines: units.lines.clone(),
+            was_paid: self.orders.get(ix).is_paid(),
+            seq: self.clock.last_seq.next(),
+            content: self.content(&Unrefunded(request)),
+        };
+        self.change_order(ix, |order| {
+            order.progress_mut().cancellations.push(record);
+            order.tagged.was_unpriced |= is_unpriced;
+        });
+        let detail = OrderEventDetail { part: OrderPart::Refund(id), lines: units.lines };
+        self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
+        if self.orders.get(ix).status == OrderStatus::Cancelled && !request.no_refund {
+            self.refund_deposits(step, by, ix);
+        }
+        self.update_picks(step, by, ix, &[]);
+    }
+
+    fn release_cancelled(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        lines: Option<&[MergedLine<'_>]>,
+    ) {
+        self.release_parts(step, by, self.hold_of(ix), lines, EndedBy::Release)
+            .expect("the plan has checked the units");
+    }
+
+    /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
+    /// `Cancelled` before it, as an unpaid one does.
+    fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
+        let is_cancelled = self.holds.get(self.hold_of(ix)).status() == HoldStatus::Released;
+        self.end_if_settled(ix, Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled)));
+        if is_cancelled {
+            self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
+        }
+    }
+
+    /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
+    /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
+    fn generated_refund_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
+        let key = request.key.filter(|_| request.lines.is_some());
+        unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
+    }
+}
+
+fn plan_unpaid<'a>(order: &Order, request: CancelRequest<'a>) -> Result<CancelEffect<'a>, Refusal> {
+    // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
+    let is_partial =
+        request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
+    match order.status {
+        OrderStatus::Placed if !is_partial => Ok(CancelEffect::Unpaid { is_expired: false }),
+        OrderStatus::Expired if !is_partial => Ok(CancelEffect::Unpaid { is_expired: true }),
+        _ => Err(order.conflict()),
+    }
+}
+
+fn owes_refund(order: &Order, request: CancelRequest<'_>) -> bool {
+    let is_waived = request.no_refund;
+    #[cfg(feature = "planted-bugs")]
+    let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
+    let has_money = order.refundable().next().is_some();
+    let claims_deposits = request.amount.is_some_and(|amount| has_money || amount.minor_units() > 0);
+    !is_waived && ((order.is_paid() && has_money) || claims_deposits)
+}

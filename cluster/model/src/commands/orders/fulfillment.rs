@@ -1,0 +1,107 @@
+//! A deferred order after payment: its units are committed, and each is then either fulfilled or cancelled with a refund.
+//!
+//! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled.
+
+use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::op::requests::{Conditions, FulfilRequest};
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::{HoldSlot, OrderSlot, RowSlot, signed};
+use crate::{
+    Cause, Fulfillment, HoldKind, HoldStatus, Inventory, Line, MAX_RECORDED_LINES, MovementKind,
+    OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Quantity, Refusal, RowKey, Seq,
+};
+
+impl Inventory {
+    /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.
+    pub(crate) fn commit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot) {
+        let hold = self.holds.get(ix);
+        debug_assert!(
+            hold.order.is_some() && hold.ended_by.is_none(),
+            "only the open hold of an order is committed"
+        );
+        debug_assert_eq!(hold.kind, HoldKind::Reservation, "units are committed once");
+        let cause = Cause::Hold { hold: hold.id, expires_at: None, order: hold.order };
+        let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
+        for (row, qty) in open {
+            let row = self.kept_row(step, by, row);
+            self.book(step, by, row, (MovementKind::Committed, signed(qty), cause.clone()));
+        }
+        let last_seq = self.clock.last_seq.0;
+        self.change_hold(ix, |hold| {
+            (hold.kind, hold.deadline, hold.last_seq) = (HoldKind::Committed, None.into(), last_seq);
+        });
+    }
+
+    pub(crate) fn fulfil(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        request @ FulfilRequest { id, lines, taking, .. }: FulfilRequest<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let (earlier, part) = (self.orders.get(ix).fulfillments(), OrderPart::Fulfillment(id.clone()));
+        self.check_awaits_fulfillment(ix)?;
+        self.check_conditions(conditions, self.hold_of(ix), lines)?;
+        let (merged, content) = (lines.map(merge).transpose()?, self.content(&request));
+        // A reversed fulfillment keeps its place in the list.
+        let recorded = earlier.iter().map(|known| known.lines.len().max(1)).sum();
+        let lines = self.open_units(ix, merged.as_deref(), recorded)?;
+        self.sell_parts(step, by, self.hold_of(ix), merged.as_deref(), taking)?;
+        let seq = self.clock.last_seq.next();
+        let fulfillment = Fulfillment { id: id.clone(), lines: lines.clone(), seq, content };
+        self.change_order(ix, |order| order.detail.get_or_insert_default().fulfillments.push(fulfillment));
+        self.end_if_settled(ix, seq);
+        self.emit_part_event(
+            step,
+            by,
+            ix,
+            OrderEventKind::Fulfilled,
+            OrderEventDetail { part, lines: lines.clone() },
+            None,
+        );
+        self.update_picks(step, by, ix, &lines);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    pub(crate) fn check_awaits_fulfillment(&self, ix: OrderSlot) -> Result<(), Refusal> {
+        let order = self.orders.get(ix);
+        if order.awaits_fulfillment() { Ok(()) } else { Err(order.conflict()) }
+    }
+
+    /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
+    pub(super) fn open_units(
+        &self,
+        ix: OrderSlot,
+        requested: Option<&[MergedLine<'_>]>,
+        recorded: usize,
+    ) -> Result<Vec<Line>, Refusal> {
+        let parts =
+            self.parts(self.hold_of(ix), requested, |line| line.reserved).map_err(
+                |refusal| match refusal {
+                    Refusal::ExceedsHold { lines, omitted, .. } => Refusal::ExceedsOrder { lines, omitted },
+                    other => other,
+                },
+            )?;
+        if requested.is_some() && (recorded + parts.len()) as u64 > MAX_RECORDED_LINES {
+            return Err(Refusal::OrderHistoryFull);
+        }
+        let lines = parts.iter().map(|part| {
+            let RowKey { store, item } = self.row_key(part.row);
+            Line { store, item, qty: Quantity::new(part.qty).expect("a part of a line is a quantity") }
+        });
+        Ok(lines.collect())
+    }
+
+    /// Ends the order if it has no open units. `seq` is the event that will record the change.
+    pub(super) fn end_if_settled(&mut self, ix: OrderSlot, seq: Seq) {
+        debug_assert!(self.orders.get(ix).awaits_fulfillment(), "an order ends once");
+        let status = match self.holds.get(self.hold_of(ix)).status() {
+            HoldStatus::Held => return,
+            HoldStatus::Confirmed => OrderStatus::Fulfilled,
+            HoldStatus::Released | HoldStatus::Expired => OrderStatus::Cancelled,
+        };
+        let now = self.clock.now;
+        self.change_order(ix, |order| order.set_status(status, now, seq));
+    }
+}

@@ -1,0 +1,372 @@
+//! Replaces an order's lines. Before payment anything may change. After the payment of a deferred order, its open units may only
+//! move to other stores. In both cases a new hold takes over, so that a payment can name the lines that the buyer saw.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::basket::compare_totals;
+use crate::collections::btree::{map_of, set_of};
+use crate::commands::holds::allowance::Excess;
+use crate::commands::holds::deadlines::NewDeadline;
+use crate::commands::holds::reserve::Claim;
+use crate::commands::op::content::{Content, NewLines, hash_of};
+use crate::commands::op::lines::merge;
+use crate::commands::op::requests::{Basket, Conditions, HoldRequest, Terms};
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::orders::Replacement;
+use crate::tables::{EndedBy, HoldLine, HoldSlot, OrderSlot, RowSlot};
+use crate::{
+    Cause, HoldId, Inventory, ItemId, Line, MAX_RECORDED_LINES, Movement, MovementKind, OrderEventKind,
+    Reason, ReasonCode, Record, Refusal, RowKey, Seq, ShortLine, SourcedLine,
+};
+
+/// The reason on the movements that release an order's replaced lines.
+const LINES_REPLACED: &str = "the order's lines were replaced";
+/// The reason on the movements that only carry a line over to the order's new hold.
+const LINE_UNCHANGED: &str = "another line of the order changed";
+/// The reason on the order event and the new reservations of a rerouted order.
+const REROUTED: &str = "rerouted";
+
+impl Inventory {
+    pub(crate) fn replace_lines(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        hold: HoldId,
+        basket: &Basket<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        self.check_changeable(ix, conditions, order.replacements().len())?;
+        let request = (hold, &NewLines(order.id, basket));
+        let launches = if order.awaits_fulfillment() {
+            self.check_totals(ix, basket.items())?;
+            None
+        } else {
+            self.plan_launches(
+                step,
+                (Some(self.hold_of(ix)), None),
+                basket.lines(),
+                &basket.terms,
+                Excess::Refuse,
+            )?
+        };
+        let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
+        let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
+        let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
+        self.count_units(self.hold_of(ix), launches);
+        // The same units can be more kits.
+        if success.repeats.is_none() || self.rules().recalls_by_unit {
+            self.keep_kits(ix, basket.items());
+        }
+        let is_change =
+            self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
+        if is_change && success.repeats.is_some() {
+            // The lines are the same, but the order's stores must learn that they no longer move.
+            self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+            let seq = self.clock.last_seq;
+            self.change_order(ix, |order| {
+                if let Some(last) = order.extension.as_mut().and_then(|it| it.replacements.last_mut()) {
+                    last.seq = seq;
+                }
+            });
+        }
+        Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
+    }
+
+    /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
+    pub(crate) fn reroute(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        hold: HoldId,
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
+            // A success would say that the order needs no move.
+            self.check_rows_of(self.hold_of(ix), |row| {
+                self.state_of_row(row) == crate::TradingState::Closed
+            })?;
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+        };
+        self.move_lines(step, by, ix, hold, lines, terms)
+    }
+
+    /// Gives an order the new `hold`, with its units on other rows.
+    pub(crate) fn move_lines(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        hold: HoldId,
+        lines: BTreeMap<RowSlot, u64>,
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
+        let (content, reason) = (hash_of(&(self.orders.get(ix).id, hold)), Reason::new(REROUTED).ok());
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Rerouted), ..by };
+        self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
+    }
+
+    /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
+    /// Returns whether the rerouting has ended.
+    pub(super) fn end_rerouting_unless_covering(&mut self, ix: OrderSlot, lines: &[SourcedLine]) -> bool {
+        let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
+        let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
+        if ends {
+            self.change_order(ix, |order| order.progress_mut().rerouting = None);
+        }
+        ends
+    }
+
+    /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
+    pub(crate) fn check_changeable(
+        &self,
+        ix: OrderSlot,
+        conditions: Conditions,
+        recorded: usize,
+    ) -> Result<(), Refusal> {
+        if !self.orders.get(ix).awaits_fulfillment() {
+            self.check_placed(ix)?;
+        }
+        self.check_conditions(conditions, self.hold_of(ix), None)?;
+        if recorded as u64 >= MAX_RECORDED_LINES { Err(Refusal::OrderHistoryFull) } else { Ok(()) }
+    }
+
+    fn replace_and_record(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let success = self.swap_hold(step, by, ix, (hold, request), lines, terms)?;
+        if self.rules().replacements_recorded {
+            let seq = success.repeats.unwrap_or(self.clock.last_seq);
+            let replacement = Replacement { hold, content: self.content(request), seq };
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().replacements.push(replacement);
+            });
+        }
+        if success.repeats.is_none() {
+            self.update_picks(step, by, ix, &[]);
+        }
+        Ok(success)
+    }
+
+    /// Refuses lines whose total of any item differs from the order's open units.
+    fn check_totals<'a>(
+        &self,
+        ix: OrderSlot,
+        requested: impl Iterator<Item = (&'a ItemId, u64)>,
+    ) -> Result<(), Refusal> {
+        let open = self.holds.get(self.hold_of(ix)).reserved_lines();
+        let open = open.map(|(row, qty)| (self.row_key(row).item, u128::from(qty)));
+        compare_totals(self.orders.get(ix).id, self.stocked_units(requested, &[]), open)
+    }
+
+    /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
+    pub(crate) fn swap_hold(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let (merged, content) = (merge(lines)?, self.content(request));
+        let (order, old) = (self.orders.get(ix), self.hold_of(ix));
+        let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
+        // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
+        let may_keep = order.detail.is_some()
+            || (self.rules().replacements_recorded && self.has_content(had.content, request));
+        if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
+            let seq = Seq(had.made_seq.max(order.made_seq - 1)).next();
+            self.force_in_place(old, terms);
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), seq));
+        }
+        let (owner, deadline) = (had.owner.clone(), NewDeadline::of(had));
+        // An order that is unpaid again may have cancelled units.
+        let has_history = is_paid || !order.tagged.rare.revoked.is_empty();
+        self.check_new_hold(step, hold)?;
+        self.check_hold_limits(merged.len(), None)?;
+        let mut claims = self.claims(&merged, Some(old))?;
+        if has_history {
+            self.with_history(old, &claims)?;
+        }
+        self.grant(step, terms, &mut claims, false)?;
+        let carried = if has_history { Some(self.with_history(old, &claims)?) } else { None };
+        let has_grown = !is_paid && self.rules().stale_requests_refused && self.adds_units(old, &claims);
+        let exemptions = self.plan_exemptions(old);
+        let kits = self.kits_to_keep(self.holds.get(old));
+        if is_paid {
+            // The order's fulfilled and cancelled units move to the new hold, so the old one must not count them too.
+            let open_only = |(row, qty)| HoldLine {
+                row,
+                requested: qty,
+                granted: qty,
+                reserved: qty,
+                confirmed: 0,
+                released: 0,
+            };
+            self.change_hold(old, |hold| hold.lines = hold.reserved_lines().map(open_only).collect());
+        }
+        self.end_sold_units(old, false);
+        let before =
+            (is_paid && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
+        let (reason, first_record) = (Reason::new(LINES_REPLACED).ok(), step.records.len());
+        self.release_parts(
+            step,
+            Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by },
+            old,
+            None,
+            EndedBy::Replacement,
+        )?;
+        let ask = HoldRequest::for_order(id, hold, None, owner.as_ref());
+        let new = self.make_hold(step, by, &ask, (content, deadline), &claims);
+        if let Some(mut lines) = carried {
+            if is_paid {
+                self.commit(step, by, new);
+            } else {
+                lines = lines.into_iter().filter_map(without_sold_units).collect();
+            }
+            self.change_hold(new, |hold| {
+                (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
+            });
+        }
+        if self.rules().edits_explained {
+            explain_unchanged_lines(&mut step.records[first_record..]);
+        }
+        self.change_order(ix, |order| {
+            order.hold = hold;
+            if has_grown {
+                order.tagged.rare.has_grown = true;
+            }
+        });
+        self.count_units(new, exemptions);
+        self.lower_loose_sets(new, &kits);
+        debug_assert!(
+            self.reserves_exactly(new, &merged),
+            "the new hold reserves the new lines and no others"
+        );
+        debug_assert_eq!(
+            self.holds.get(old).ended_by,
+            Some(EndedBy::Replacement),
+            "an order has one open hold"
+        );
+        if let Some(before) = before {
+            self.record_moves(ix, &before);
+        }
+        // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
+        let forced = self.forced_rows(terms);
+        let must_queue = |claim: &&Claim| {
+            let HoldLine { row, granted, .. } = claim.line();
+            let RowKey { store, item } = self.row_key(row);
+            (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
+                && !forced.contains(&store, &item)
+        };
+        let claimed: BTreeSet<RowSlot> =
+            set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
+        // A place from an earlier claim on a row does not outlive that claim's units.
+        let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
+        let new_rows: BTreeSet<RowSlot> = set_of(new_rows.map(|claim| claim.line().row));
+        self.change_order(ix, |order| {
+            order
+                .extension
+                .iter_mut()
+                .for_each(|it| it.row_places.retain(|known| !new_rows.contains(&known.row)));
+        });
+        self.queue_order(ix, |row| claimed.contains(&row));
+        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+        // A store that loses the order must hear of it too.
+        if let Some(Record::Order(event)) =
+            step.records.last_mut().filter(|_| self.rules().events_list_stores)
+        {
+            event.stores = self.stores_of(&[old, new]);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Whether `claims` have more of some item than the hold of an unpaid order, in any stores.
+    fn adds_units(&self, old: HoldSlot, claims: &[Claim]) -> bool {
+        let new = claims.iter().map(Claim::line).map(|line| (line.row, i128::from(line.granted)));
+        let old = self
+            .holds
+            .get(old)
+            .lines
+            .iter()
+            .map(|line| (line.row, -i128::from(line.granted - line.released)));
+        let mut changes = BTreeMap::new();
+        for (row, change) in new.chain(old) {
+            *changes.entry(self.final_item_of(row)).or_insert(0) += change;
+        }
+        changes.into_values().any(|change| change > 0)
+    }
+
+    /// Records the kits among an order's new lines.
+    pub(super) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+        let items = Vec::from_iter(items);
+        let new = self.ordered_kits(items.iter().copied());
+        if new.is_empty() {
+            return;
+        }
+        let (hold, known) = (self.hold_of(ix), &self.orders.get(ix).tagged.kits);
+        let mut loose = self.count_loose_sets(self.holds.get(hold), &new, items.iter().copied());
+        // The other lines may restate the components of a kit that the order has already.
+        loose.retain(|(kit, _)| known.iter().all(|(other, _)| other != kit));
+        self.change_order(ix, |order| {
+            if !loose.is_empty() {
+                order.tagged.rare.loose_sets.extend(loose);
+            }
+            let kits = map_of(order.tagged.kits.drain(..).chain(new));
+            order.tagged.kits.extend(kits);
+        });
+        let named = Vec::from_iter(items.into_iter().map(|(item, qty)| (item.clone(), qty)));
+        self.lower_loose_sets(hold, &named);
+    }
+
+    /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
+    pub(super) fn check_rows_of(
+        &self,
+        ix: HoldSlot,
+        is_unavailable: impl Fn(RowSlot) -> bool,
+    ) -> Result<(), Refusal> {
+        let unavailable = self.holds.get(ix).reserved_lines().filter(|&(row, _)| is_unavailable(row));
+        let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
+        let lines = Vec::from_iter(unavailable.map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
+    }
+}
+
+/// A line without the units that were handed over before payment, which the order's new lines restate.
+fn without_sold_units(line: HoldLine) -> Option<HoldLine> {
+    let (requested, granted) = (line.requested - line.confirmed, line.granted - line.confirmed);
+    (granted > 0).then_some(HoldLine { requested, granted, confirmed: 0, ..line })
+}
+
+/// The request's reason, such as `substitute`, is not true of a row on which `records` reserve as much as they release.
+fn explain_unchanged_lines(records: &mut [Record]) {
+    let row_of = |movement: &Movement| (movement.store.clone(), movement.item.clone());
+    let mut changes = BTreeMap::new();
+    for movement in records.iter().filter_map(Record::movement) {
+        *changes.entry(row_of(movement)).or_insert(0) += match movement.kind {
+            MovementKind::Reserved => movement.qty,
+            MovementKind::Released => -movement.qty,
+            _ => 0,
+        };
+    }
+    let reason = Reason::new(LINE_UNCHANGED).ok();
+    for record in records {
+        if let Record::Movement(movement) = record
+            && matches!(movement.cause, Cause::Hold { .. })
+            && changes[&row_of(movement)] == 0
+        {
+            movement.reason.clone_from(&reason);
+        }
+    }
+}

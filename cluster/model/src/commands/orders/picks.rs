@@ -1,0 +1,117 @@
+//! Records which open units of an order are set aside, and which stores have all of theirs ready. No balance changes.
+
+use std::collections::BTreeMap;
+
+use crate::commands::op::lines::merge;
+use crate::commands::op::requests::{Conditions, PickRequest};
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::{OrderSlot, RowSlot};
+use crate::{Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, Refusal, Seq, StoreId};
+
+/// By row slot, a number of units.
+type Units = BTreeMap<RowSlot, u64>;
+
+impl Inventory {
+    /// Sets the picked units on the rows of `lines`, or on all rows to their open units. The `cleared` rows then have none.
+    pub(crate) fn pick(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        PickRequest { lines, cleared, if_picked }: PickRequest<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        self.check_awaits_fulfillment(ix)?;
+        self.check_conditions(conditions, self.hold_of(ix), lines)?;
+        let merged = match lines {
+            Some([]) if !cleared.is_empty() => Some(Default::default()),
+            lines => lines.map(merge).transpose()?,
+        };
+        let named = self.open_units(ix, merged.as_deref(), 0)?;
+        let (before, mut picked) = (self.picked(ix), self.picked(ix));
+        for (row, expected) in if_picked {
+            let slot = self.row_slot(&row.store, &row.item);
+            let picked = slot.and_then(|slot| before.get(&slot).copied()).unwrap_or(0);
+            if picked != *expected {
+                return Err(Refusal::PicksChanged { picked });
+            }
+        }
+        for slot in cleared.iter().filter_map(|row| self.row_slot(&row.store, &row.item)) {
+            picked.remove(&slot);
+        }
+        picked.extend(self.units_by_row(&named));
+        if picked == before {
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+        }
+        let ready = self.store_picks(ix, &picked);
+        let detail =
+            OrderEventDetail { part: OrderPart::Picks, lines: self.orders.get(ix).progress().picks.clone() };
+        self.emit_part_event(step, by, ix, OrderEventKind::Picked, detail, None);
+        self.announce_ready(step, by, ix, ready);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Follows a change of an order's open units. Picked units are the first to be `fulfilled`, and the last to be cancelled.
+    pub(crate) fn update_picks(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        fulfilled: &[Line],
+    ) {
+        let mut picked = self.picked(ix);
+        if picked.is_empty() {
+            return;
+        }
+        for (row, left) in self.units_by_row(fulfilled) {
+            picked.entry(row).and_modify(|qty| *qty = qty.saturating_sub(left));
+        }
+        let ready = self.store_picks(ix, &picked);
+        self.index_claims(ix);
+        self.announce_ready(step, by, ix, ready);
+    }
+
+    fn picked(&self, ix: OrderSlot) -> Units {
+        self.units_by_row(&self.orders.get(ix).progress().picks)
+    }
+
+    fn units_by_row(&self, lines: &[Line]) -> Units {
+        lines
+            .iter()
+            .filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get())))
+            .collect()
+    }
+
+    /// Stores `picked`, as far as those units are open. Returns the stores that have become ready.
+    fn store_picks(&mut self, ix: OrderSlot, picked: &Units) -> Vec<StoreId> {
+        let (mut picks, mut is_complete) = (Vec::new(), BTreeMap::new());
+        for (row, open) in self.holds.get(self.hold_of(ix)).reserved_lines() {
+            let qty = picked.get(&row).map_or(0, |&qty| qty.min(open));
+            *is_complete.entry(self.row_key(row).store).or_insert(true) &= qty == open;
+            picks.extend(self.line_on(row, qty));
+        }
+        debug_assert!(
+            picks.is_empty() || self.orders.get(ix).awaits_fulfillment(),
+            "only an order that awaits fulfillment has picks"
+        );
+        let mut ready = self.orders.get(ix).progress().ready.clone();
+        ready.retain(|(store, _)| is_complete.remove(store) == Some(true));
+        let new: Vec<StoreId> =
+            is_complete.into_iter().filter_map(|(store, is)| is.then_some(store)).collect();
+        ready.extend(new.iter().map(|store| (store.clone(), self.clock.utc().0)));
+        self.change_order(ix, |order| {
+            let progress = order.progress_mut();
+            (progress.picks, progress.ready) = (picks, ready);
+        });
+        new
+    }
+
+    fn announce_ready(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, stores: Vec<StoreId>) {
+        for store in stores {
+            let picks = self.orders.get(ix).progress().picks.iter();
+            let lines = picks.filter(|line| line.store == store).cloned().collect();
+            let detail = OrderEventDetail { part: OrderPart::Picks, lines };
+            self.emit_part_event(step, by, ix, OrderEventKind::Ready, detail, None);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! An order's place in the queue for each row's goods.
+
+use std::collections::BTreeMap;
+
+use crate::collections::btree::map_of;
+use crate::tables::orders::RowPlace;
+use crate::tables::{OrderSlot, RowSlot};
+use crate::{HoldId, Inventory};
+
+impl Inventory {
+    /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.
+    pub(crate) fn queue_order(&mut self, ix: OrderSlot, is_claimed: impl Fn(RowSlot) -> bool) {
+        if !self.rules().orders_queue {
+            return;
+        }
+        self.claims.remove(ix);
+        let (order, last) = (self.orders.get(ix), self.clock.last_seq.0);
+        let known = order.extension.iter().flat_map(|extension| &extension.row_places);
+        let open: BTreeMap<RowSlot, u64> = map_of(self.holds.get(self.hold_of(ix)).reserved_lines());
+        let kept = known.filter(|known| open.contains_key(&known.row) && !is_claimed(known.row)).copied();
+        let claimed = open.iter().filter(|(row, _)| is_claimed(**row));
+        let mut places: Vec<RowPlace> =
+            kept.chain(claimed.map(|(&row, &own)| self.new_place(row, own, last))).collect();
+        places.sort_unstable_by_key(|known| known.row);
+        if order.extension.is_some() || !places.is_empty() {
+            self.change_order(ix, |order| order.extension.get_or_insert_default().row_places = places);
+        }
+    }
+
+    /// The places of a new order on those rows of its `hold` on which holds without an order are ahead of it.
+    pub(super) fn waiting_places(&self, hold: HoldId, place: u64) -> Vec<RowPlace> {
+        let lines = self.holds.find(hold).into_iter().flat_map(|ix| self.holds.get(ix).reserved_lines());
+        let places = lines.map(|(row, own)| self.new_place(row, own, place));
+        let mut places: Vec<RowPlace> = places.filter(|known| known.holds_ahead > 0).collect();
+        places.sort_unstable_by_key(|known| known.row);
+        places
+    }
+
+    /// The place of a claim of `own` units that is reserved and not indexed yet.
+    fn new_place(&self, row: RowSlot, own: u64, place: u64) -> RowPlace {
+        let waits = self.rows.get(row).available < 0;
+        RowPlace {
+            row,
+            place,
+            holds_ahead: if waits { self.held_without_order(row).saturating_sub(own) } else { 0 },
+        }
+    }
+
+    /// Brings the queues up to date with an order and its hold.
+    pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
+        let order = self.orders.get(ix);
+        let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
+        self.claims.set(ix, claims);
+    }
+}

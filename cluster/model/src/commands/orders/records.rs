@@ -1,0 +1,163 @@
+//! What the rules for orders share: finding an order, changing it and emitting its events.
+
+use std::collections::BTreeSet;
+
+use crate::collections::btree::set_of;
+use crate::commands::{Attribution, Step};
+use crate::tables::orders::OrderTags;
+use crate::tables::{HoldSlot, Order, OrderSlot, Undo};
+use crate::{
+    HoldId, Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment,
+    Record, Refusal, StoreId,
+};
+
+impl Inventory {
+    /// Refuses a hold id that is already in use.
+    pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
+        match self.find_and_expire_hold(step, id) {
+            Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
+            None => Ok(()),
+        }
+    }
+
+    /// Marks an order as expired after its hold has expired.
+    pub(crate) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
+        if let Some(ix) = self.orders.find(id) {
+            debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
+            self.set_status(ix, OrderStatus::Expired);
+            self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
+            self.refund_deposits(step, Attribution::default(), ix);
+        }
+    }
+
+    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
+    /// open.
+    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
+        let ix = self.orders.find(id)?;
+        self.expire_if_due(step, self.hold_of(ix));
+        Some(ix)
+    }
+
+    /// The slot of an order's hold.
+    ///
+    /// # Panics
+    /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
+    pub(crate) fn hold_of(&self, ix: OrderSlot) -> HoldSlot {
+        self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
+    }
+
+    pub(super) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
+        let order = self.orders.get(ix);
+        if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
+    }
+
+    /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
+    pub(super) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        self.change_order(ix, |order| order.set_status(status, now, seq));
+    }
+
+    /// Appends an order event that shows the order's current state. Every change of an order ends with one, so this also updates
+    /// the queues for its goods.
+    pub(crate) fn emit_order_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        kind: OrderEventKind,
+        payment: Option<&Payment>,
+    ) {
+        let seq = self.clock.last_seq.next();
+        self.clock.last_seq = seq;
+        self.index_claims(ix);
+        if kind != OrderEventKind::Placed {
+            self.raise_version(ix);
+        }
+        let stores =
+            if self.rules().events_list_stores { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
+        let (at, order) = (self.clock.now, self.orders.get(ix));
+        debug_assert_eq!(self.holds.get(self.hold_of(ix)).order, Some(order.id), "an order's hold names it");
+        debug_assert!(order.final_payments().count() <= 1, "one payment buys an order");
+        step.records.push(Record::Order(OrderEvent {
+            seq,
+            at,
+            at_utc: at.to_utc(self.clock.utc_offset_ms.unwrap_or_default()),
+            kind,
+            order: order.id,
+            status: order.status,
+            hold: order.hold,
+            payment: payment.map(|payment| payment.id.clone()),
+            amount: payment.and_then(|payment| payment.amount),
+            actor: by.actor.cloned(),
+            reason: by.reason.cloned(),
+            reference: by.reference.cloned(),
+            detail: None,
+            stores,
+        }));
+    }
+
+    /// The stores in which any of `holds` has a line, sorted.
+    pub(crate) fn stores_of(&self, holds: &[HoldSlot]) -> Vec<StoreId> {
+        let lines = holds.iter().flat_map(|&hold| self.holds.get(hold).lines.iter());
+        let mut stores: Vec<&StoreId> =
+            lines.map(|line| self.stores.text(self.rows.get(line.row).store)).collect();
+        stores.sort_unstable();
+        stores.dedup();
+        stores.into_iter().cloned().collect()
+    }
+
+    /// Appends an order event about a fulfillment, refund or return.
+    pub(crate) fn emit_part_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        kind: OrderEventKind,
+        detail: OrderEventDetail,
+        refunded: Option<&Payment>,
+    ) {
+        self.emit_order_event(step, by, ix, kind, refunded);
+        if let Some(Record::Order(event)) = step.records.last_mut() {
+            event.detail = Some(Box::new(detail));
+        }
+    }
+
+    /// Changes an order. The digest follows at the end of the entry. If the order was kept unpaid, the next eviction decides that anew.
+    pub(crate) fn change_order(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
+        self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
+        self.orders.change(ix, |order| {
+            if order.kept_unpaid().is_some() {
+                order.tagged.rare.kept_unpaid = None;
+            }
+            change(order);
+        });
+    }
+
+    pub(crate) fn change_order_tags(&mut self, ix: OrderSlot, change: impl FnOnce(&mut OrderTags)) {
+        self.change_order(ix, |order| change(&mut order.tagged));
+    }
+
+    /// The final ids of the items that an order has, that an edit has removed from it, or that were packed for it.
+    pub(crate) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
+        let lines = self
+            .holds
+            .get(self.hold_of(ix))
+            .lines
+            .iter()
+            .map(|line| self.items.text(self.rows.get(line.row).item));
+        let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
+        set_of(
+            lines
+                .chain(removed.map(|line| &line.item))
+                .chain(self.orders.get(ix).tagged.rare.late_substitutes.iter().map(|(packed, _)| packed))
+                .map(|item| self.final_id(item)),
+        )
+    }
+
+    pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
+        if self.rules().order_versions {
+            self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
+            self.orders.count_change(ix);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Takes back units that have left with an order, whether at payment or in a fulfillment.
+
+use std::collections::BTreeMap;
+
+use crate::collections::btree::map_of;
+use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::op::requests::OrderReturn;
+use crate::commands::pairing::shares::units::Units;
+use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::tables::{OrderSlot, RowSlot, signed};
+use crate::{
+    Cause, FactCause, HoldId, Inventory, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail,
+    OrderEventKind, OrderId, OrderPart, OrderStatus, Quantity, Reason, ReceiptKind, Refusal, Return,
+    ReturnRequest, StoreId,
+};
+
+/// The reason of the block for a return that states none.
+const RETURNED_UNSELLABLE: &str = "returned unsellable";
+
+/// Adds `paired` to the `units` on each row, which keep their order.
+fn with_paired(mut units: Vec<(RowSlot, u64)>, paired: &[(RowSlot, u64)]) -> Vec<(RowSlot, u64)> {
+    let mut paired = map_of(paired.iter().copied());
+    units.iter_mut().for_each(|(row, qty)| *qty += paired.remove(row).unwrap_or(0));
+    units.extend(paired);
+    units
+}
+
+impl Inventory {
+    /// Books `lines`. The rest of the request is `paired`: it is back on those rows already, and is only blocked.
+    pub(crate) fn take_back(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        returned: OrderReturn<'_>,
+        (lines, paired): (&[Line], &[(RowSlot, u64)]),
+    ) -> Decision {
+        if !self.rules().returns_create_rows {
+            self.check_return_has_rows(ix, lines, returned.request.to.as_ref())?;
+        }
+        let ReturnRequest { id, to, block, .. } = returned.request;
+        let (order, content, part) =
+            (self.orders.get(ix).id, self.content(&returned), OrderPart::Return(id.clone()));
+        let is_all_paired = lines.is_empty() && !paired.is_empty();
+        let merged = if is_all_paired { Default::default() } else { merge(lines)? };
+        self.check_returnable(ix, &merged)?;
+        debug_assert!(
+            merged.is_empty() || self.orders.get(ix).status != OrderStatus::Placed,
+            "no goods have left with an unpaid order"
+        );
+        let arriving = self.arriving_lines(lines, to.as_ref())?;
+        let arriving = if is_all_paired { Default::default() } else { merge(&arriving)? };
+        let has_row =
+            |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
+        // A store without a row for the item gets one.
+        let stocked: Vec<_> = arriving.iter().filter(has_row).copied().collect();
+        for (row, qty) in with_paired(self.units_on_rows(&stocked)?, paired) {
+            self.check_bookable(row, MovementKind::Received, signed(qty))?;
+            if block.is_some() {
+                self.check_blockable(row, qty)?;
+            }
+        }
+        if let Some(block) = *block {
+            self.check_new_hold(step, block)?;
+        }
+
+        let on_row = |merged: &MergedLine<'_>| {
+            (
+                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item })
+                    .slot(),
+                merged.qty,
+            )
+        };
+        let units: Vec<(RowSlot, u64)> = arriving.iter().map(on_row).collect();
+        self.book_return(step, by, order, &units);
+        if let Some(block) = *block {
+            let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
+            self.make_block(
+                step,
+                by,
+                (block, content),
+                &with_paired(units, paired),
+                by.reason.unwrap_or(&default),
+            );
+        }
+        let as_line = |merged: &MergedLine<'_>| Line {
+            qty: Quantity::new(merged.qty).expect("merging checks the sum"),
+            ..merged.line.clone()
+        };
+        let lines: Vec<Line> = merged.iter().map(as_line).collect();
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        let record =
+            Return { id: id.clone(), lines: lines.clone(), to: to.clone(), block: *block, seq, content };
+        self.change_order(ix, |order| {
+            order.detail.get_or_insert_default().returns.push(record);
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Returned `lines` on the rows that they come back to.
+    pub(crate) fn arriving_lines(&self, lines: &[Line], to: Option<&StoreId>) -> Result<Vec<Line>, Refusal> {
+        let arriving = |line: &Line| Line { store: to.unwrap_or(&line.store).clone(), ..line.clone() };
+        self.without_kits(lines.iter().map(arriving).collect())
+    }
+
+    /// For each row of order `ix`, the units that have left it with the order and not come back.
+    pub(crate) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
+        let mut returned: BTreeMap<Option<RowSlot>, u64> = BTreeMap::new();
+        for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
+            *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
+            returned.clear();
+        }
+        let has_left = self.orders.get(ix).status != OrderStatus::Placed;
+        let mut returnable = Vec::new();
+        for line in self.holds.get(self.hold_of(ix)).lines.iter() {
+            let left = if has_left { line.confirmed } else { 0 };
+            let back = returned.entry(Some(line.row)).or_default();
+            returnable.push((line.row, left.saturating_sub(*back)));
+            *back = back.saturating_sub(left);
+        }
+        if self.rules().filed_reports {
+            // Units that came back before their hand-over was voided count against whichever store has handed them over since.
+            let item_of = |row: RowSlot| self.final_id(self.items.text(self.rows.get(row).item));
+            let mut early = Units::default();
+            for (row, qty) in returned.into_iter().filter_map(|(row, qty)| Some((row?, qty))) {
+                early.add(item_of(row), qty);
+            }
+            for (row, qty) in &mut returnable {
+                *qty -= early.take(item_of(*row), *qty);
+            }
+        }
+        returnable
+    }
+
+    /// Blocks returned goods that are back on their rows already.
+    pub(crate) fn block_returned(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        block: (HoldId, u64),
+        lines: Vec<Line>,
+    ) {
+        let lines = self.current_lines(&self.without_kits(lines).unwrap_or_default());
+        let rows =
+            lines.iter().filter_map(|line| Some((self.find_row(&line.store, &line.item)?, line.qty.get())));
+        let units = Vec::from_iter(rows.filter(|&(row, qty)| self.check_blockable(row, qty).is_ok()));
+        let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
+        if !units.is_empty() {
+            self.make_block(step, by, block, &units, by.reason.unwrap_or(&default));
+        }
+    }
+
+    /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
+    pub(crate) fn check_returnable(&self, ix: OrderSlot, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let returnable: BTreeMap<RowSlot, u64> = map_of(self.returnable(ix));
+        let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
+        outstanding.map_err(|refusal| match refusal {
+            Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },
+            other => other,
+        })?;
+        // A reversed return keeps its place in the list.
+        let recorded: usize =
+            self.orders.get(ix).returns().iter().map(|known| known.lines.len().max(1)).sum();
+        if (recorded + lines.len().max(1)) as u64 > MAX_RECORDED_LINES {
+            Err(Refusal::OrderHistoryFull)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn book_return(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        order: OrderId,
+        units: &[(RowSlot, u64)],
+    ) {
+        for &(row, qty) in units {
+            let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
+            let row = self.kept_row(step, by, row);
+            self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
+            step.annotate(|detail| detail.returned_from = Some(order));
+        }
+    }
+}

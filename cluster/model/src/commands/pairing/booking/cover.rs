@@ -1,0 +1,247 @@
+//! Books the covered units of a filed report through the rules of its document.
+
+use std::collections::BTreeMap;
+
+use crate::commands::events::documents::unused_id;
+use crate::commands::op::Timing;
+use crate::commands::op::lines::{merge, part_of};
+use crate::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
+use crate::commands::pairing::file::DocumentSlot;
+use crate::commands::pairing::shares::units::{Units, line_of, row_of};
+use crate::commands::{Attribution, Step};
+use crate::tables::recent::events::{EventKind, PrepaidLine, Report};
+use crate::tables::recent::keys::DerivedId;
+use crate::tables::reports::{Act, FiledReport};
+use crate::tables::{OrderSlot, TrackedEvent, TransferSlot};
+use crate::{
+    ArchiveId, FulfillmentId, Inventory, ItemId, Line, OrderPart, OrderStatus, ReturnId, ReturnRequest,
+    RowKey, UtcMillis,
+};
+
+/// The picks of an order while its hand-overs are booked again, which must not use them up a second time.
+pub struct SuspendedPicks {
+    order: OrderSlot,
+    picks: Vec<Line>,
+    fulfilled: Units,
+}
+
+impl Inventory {
+    /// Returns the units of `lines` that the document has taken.
+    pub(super) fn cover_lines(
+        &mut self,
+        step: &mut Step,
+        document: DocumentSlot,
+        report: &FiledReport,
+        lines: &[Line],
+    ) -> Units {
+        debug_assert_eq!(
+            report.act == Act::Receipt,
+            matches!(document, DocumentSlot::Transfer(_)),
+            "a transfer has the receipts, and an order all other reports"
+        );
+        let covered = match (document, report.act) {
+            _ if lines.is_empty() => None,
+            (DocumentSlot::Order(ix), Act::Return) => self.cover_return(step, ix, report, lines),
+            (DocumentSlot::Order(ix), _) => self.cover_hand_over(step, ix, report, lines),
+            (DocumentSlot::Transfer(ix), _) => self.cover_receipt(step, ix, report, lines),
+        };
+        self.units_in(&covered.unwrap_or_default())
+    }
+
+    fn cover_hand_over(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+        report: &FiledReport,
+        lines: &[Line],
+    ) -> Option<Vec<Line>> {
+        let order = self.orders.get(ix);
+        let within = |limit: Units| {
+            Vec::from_iter(
+                lines.iter().filter_map(|line| part_of(line, limit.of(&row_of(line)).min(line.qty.get()))),
+            )
+        };
+        // The payment of an immediate order has taken its goods off the books already.
+        if !order.is_deferred() {
+            return (order.status == OrderStatus::Paid)
+                .then(|| within(self.order_units(ix, |line| line.confirmed)));
+        }
+        let lines = within(self.order_units(ix, |line| line.reserved));
+        let id = match &report.part {
+            Some((OrderPart::Fulfillment(id), _)) => id.clone(),
+            _ => unused_id(report.event.as_ref(), FulfillmentId::new, |id| {
+                order.fulfillments().iter().any(|part| part.id == *id)
+            }),
+        };
+        let taking =
+            Taking { timing: Timing::Fact { occurred_at: UtcMillis(report.occurred_at_ms) }, force: false };
+        let request = FulfilRequest { id: &id, lines: Some(&lines), taking, sent_hash: None };
+        self.fulfil(step, report.by(), ix, request, Conditions::default()).ok()?;
+        self.keep_request_id(ix, report);
+        Some(lines)
+    }
+
+    fn cover_return(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+        report: &FiledReport,
+        lines: &[Line],
+    ) -> Option<Vec<Line>> {
+        let mut returnable = self.returnable_units(ix);
+        let named = self.units_in(&report.origins);
+        let mut rows_by_item: BTreeMap<ItemId, Vec<RowKey>> = BTreeMap::new();
+        for (row, _) in returnable.iter() {
+            rows_by_item.entry(row.item.clone()).or_default().push(row.clone());
+        }
+        let mut origins = Vec::new();
+        let mut covered = Vec::new();
+        // A return that names no store brings each unit back to its own, unless all of them have the same.
+        let to = Some(&lines[0].store).filter(|store| lines.iter().all(|line| line.store == **store));
+        for line in lines {
+            let mut rows = rows_by_item.get(&line.item).cloned().unwrap_or_default();
+            rows.retain(|row| to.is_some() || row.store == line.store);
+            // Where the report does not say which store the units left from, the store's own come first.
+            rows.sort_by_key(|row| (named.of(row) == 0, row.store != line.store));
+            let mut qty = 0;
+            for row in &rows {
+                let taken = returnable.take(row, line.qty.get() - qty);
+                qty += taken;
+                origins.extend(line_of(row, taken));
+            }
+            covered.extend(part_of(line, qty));
+        }
+        let id = match &report.part {
+            Some((OrderPart::Return(id), _)) => id.clone(),
+            _ => unused_id(report.event.as_ref(), ReturnId::new, |id| {
+                self.orders.get(ix).returns().iter().any(|part| part.id == *id)
+            }),
+        };
+        let to = to
+            .filter(|to| !report.is_store_assumed || origins.iter().any(|line| line.store != **to))
+            .cloned();
+        let request = ReturnRequest { to, ..ReturnRequest::new(id, origins) };
+        let returned = OrderReturn { request: &request, sent_hash: None };
+        self.take_back(step, report.by(), ix, returned, (&request.lines, &[])).ok()?;
+        if report.event.is_some() {
+            self.note_part(ix, self.clock.last_seq, UtcMillis(report.occurred_at_ms));
+        }
+        self.keep_request_id(ix, report);
+        Some(covered)
+    }
+
+    fn cover_receipt(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        report: &FiledReport,
+        lines: &[Line],
+    ) -> Option<Vec<Line>> {
+        let destination = self.row_key(self.transfers.get(ix).to);
+        let line = lines.iter().find(|line| row_of(line) == destination)?;
+        self.receive_transfer(step, report.by(), ix, Some(line.qty), true, Conditions::default()).ok()?;
+        Some(vec![line.clone()])
+    }
+
+    pub(in crate::commands::pairing) fn returnable_units(&self, ix: OrderSlot) -> Units {
+        let mut units = Units::default();
+        for (row, qty) in self.returnable(ix) {
+            units.add(&self.row_key(row), qty);
+        }
+        units
+    }
+
+    /// Leaves one fulfillment or return under the id of a request, with that request's content hash.
+    pub(in crate::commands::pairing) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
+        let Some((part, content)) = &report.part else { return };
+        macro_rules! keep_newest {
+            ($parts:expr, $id:expr) => {{
+                let newest = $parts.iter().rfind(|it| it.id == *$id).map(|it| it.seq);
+                $parts.retain(|it| it.id != *$id || Some(it.seq) == newest || !it.lines.is_empty());
+                $parts.iter_mut().filter(|it| it.id == *$id)
+            }};
+        }
+        self.change_order(ix, |order| {
+            let detail = order.detail.get_or_insert_default();
+            if let OrderPart::Fulfillment(id) = part {
+                for known in keep_newest!(detail.fulfillments, id) {
+                    known.content = *content;
+                }
+            } else if let OrderPart::Return(id) = part {
+                for known in keep_newest!(detail.returns, id) {
+                    known.content = *content;
+                    known.block = report.block;
+                }
+            }
+        });
+    }
+
+    /// Lets the sale of an immediate order move to the time of its hand-over.
+    pub(super) fn date_prepaid_share(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+        report: &FiledReport,
+        covered: &Units,
+        has_waited: bool,
+    ) {
+        let lines = covered.lines();
+        let Ok(merged) = merge(&lines) else {
+            debug_assert!(lines.is_empty(), "covered units have one line for each row");
+            return;
+        };
+        let event = report.as_event(&lines[0].store, ArchiveId::Order(self.orders.get(ix).id));
+        let units = Vec::from_iter(merged.iter().map(|line| line.qty));
+        let handed_over = self.date_prepaid(step, &event, ix, (&merged, &units), has_waited);
+        self.track_prepaid(step, report.id, event, handed_over);
+    }
+
+    pub(crate) fn suspend_picks(
+        &mut self,
+        document: DocumentSlot,
+        is_needed: bool,
+    ) -> Option<SuspendedPicks> {
+        let DocumentSlot::Order(order) = document else { return None };
+        let picks = &self.orders.get(order).progress().picks;
+        if !is_needed || picks.is_empty() {
+            return None;
+        }
+        let picks = picks.clone();
+        self.change_order(order, |order| order.progress_mut().picks.clear());
+        Some(SuspendedPicks { order, picks, fulfilled: self.order_units(order, |line| line.confirmed) })
+    }
+
+    pub(crate) fn resume_picks(&mut self, step: &mut Step, suspended: Option<SuspendedPicks>) {
+        let Some(SuspendedPicks { order, picks, fulfilled }) = suspended else { return };
+        self.change_order(order, |order| order.progress_mut().picks = picks);
+        let more = self.order_units(order, |line| line.confirmed).less(&fulfilled);
+        self.update_picks(step, Attribution::default(), order, &more.lines());
+    }
+
+    /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
+    pub(in crate::commands::pairing) fn track_prepaid(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        report: Report,
+        handed_over: Vec<PrepaidLine>,
+    ) {
+        if !handed_over.is_empty() {
+            // The order has the report, so this record must not wait for it.
+            let report = Some(Report { what: EventKind::Sale(None), ..report });
+            self.track_event(
+                step,
+                DerivedId::Prepaid(id).get(),
+                TrackedEvent { report, handed_over, ..TrackedEvent::default() },
+            );
+        }
+    }
+
+    pub(super) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
+        let id = DerivedId::Prepaid(id).get();
+        if let Some(mut event) = self.recent.events().get(id).cloned() {
+            self.undate_prepaid(step, &mut event);
+            self.recent_mut().events().remove(id);
+        }
+    }
+}

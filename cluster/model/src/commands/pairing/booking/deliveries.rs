@@ -1,0 +1,245 @@
+//! Brings transfers and expected deliveries in line with their receipts. A receipt that has only a reference is divided among the
+//! deliveries with that reference, and each keeps its part.
+
+use std::collections::BTreeMap;
+
+use crate::commands::Step;
+use crate::commands::booking::step::ArrivalChange;
+use crate::commands::pairing::file::{DocumentSlot, OpenFile};
+use crate::commands::pairing::notices::TalliedLine;
+use crate::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
+use crate::commands::pairing::shares::shares_of;
+use crate::commands::pairing::shares::tally::{Tallies, Tally};
+use crate::commands::pairing::shares::units::{Units, line_of};
+use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
+use crate::tables::reports::{Act, FiledReport};
+use crate::tables::{RowSlot, TrackedEvent, Transfer, TransferSlot};
+use crate::{Inventory, Reference, RowKey, Seq, TransferStatus, UtcMillis};
+
+/// After this time, a paired receipt may as well be of the next delivery with its reference.
+pub(super) const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;
+
+/// The deliveries to one row that share a reference, oldest first.
+pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
+
+/// The units that a transfer was to bring, less those that it has given up.
+pub fn expected_units(transfer: &Transfer) -> u64 {
+    (transfer.in_transit() + transfer.received).saturating_sub(transfer.excess())
+}
+
+impl Inventory {
+    /// The received units for which a transfer has no report.
+    pub(in crate::commands::pairing) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
+        let transfer = self.transfers.get(ix);
+        transfer.received.saturating_sub(file.covered(Act::Receipt).of(&self.row_key(transfer.to)))
+    }
+
+    pub(in crate::commands::pairing) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
+        let transfer = self.transfers.get(ix);
+        let delivery = DeliveryLine {
+            destination: self.row_key(transfer.to),
+            expected: expected_units(transfer),
+            unfiled: self.unfiled_receipts(ix, file),
+            is_blocked: transfer.blocked().is_some(),
+        };
+        tally_receipts(&file.content.reports, &delivery)
+    }
+
+    pub(in crate::commands::pairing) fn reconcile_transfer(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        file: &mut OpenFile,
+    ) {
+        let tallies = self.tally_receipts(ix, file);
+        let transfer = self.transfers.get(ix);
+        let destination = self.row_key(transfer.to);
+        let totals = tallies.get(&destination).map_or([0; 4], |tally| tally.totals);
+        let with_excess = file.content.reports.iter().filter(|it| it.allows_excess && !it.goods.is_empty());
+        let expected = expected_units(transfer).saturating_sub(self.unfiled_receipts(ix, file));
+        let mut capacity = Units::default();
+        if transfer.status != TransferStatus::Cancelled {
+            capacity.add(&destination, with_excess.map(|it| totals[it.source()]).fold(expected, u64::max));
+        }
+        let wanted = shares_of(&file.content.reports, &tallies, &mut |row, qty| capacity.take(row, qty));
+        self.rebook_reports(step, file, Act::Receipt, wanted);
+        let transfer = self.transfers.get(ix);
+        let movements = file.content.reports.iter().flat_map(|it| &it.booked).map(|it| it.seq).collect();
+        let is_doubled = totals.iter().any(|&total| total > 0 && total == 2 * expected_units(transfer));
+        let paperwork = if is_doubled { Paperwork::DoubledDocument } else { Paperwork::Document };
+        let totals = tallies.get(&destination).map_or([0; 3], Tally::reporters_totals);
+        step.arrival_changes.push((transfer.to, ArrivalChange::Tallied { movements, totals, paperwork }));
+        let others =
+            || transfer.tagged.reference.iter().flat_map(|it| self.transfers.with_reference(transfer.to, it));
+        let may_be_next = tallies.values().any(|tally| tally.apart_ms > NEXT_DELIVERY_MS);
+        let is_open = transfer.in_transit() > 0
+            || (may_be_next && others().any(|other| self.transfers.get(other).in_transit() > 0));
+        let lines = tallies.iter().map(|(row, tally)| TalliedLine { act: Act::Receipt, row, tally, is_open });
+        self.review_agreement(
+            step,
+            self.document_id(file.document),
+            &mut file.content.disagreement,
+            &Vec::from_iter(lines),
+        );
+    }
+
+    /// Whether a receipt without the transfer's id may be of its goods.
+    pub(in crate::commands::pairing) fn can_have_brought(
+        &self,
+        ix: TransferSlot,
+        receipt: &FiledReport,
+    ) -> bool {
+        let transfer = self.transfers.get(ix);
+        transfer.status != TransferStatus::Cancelled
+            && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
+    }
+
+    /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
+    pub(in crate::commands::pairing) fn open_deliveries(
+        &mut self,
+        step: &mut Step,
+        (row, reference): (RowSlot, &Reference),
+        opened: Option<(TransferSlot, OpenFile)>,
+    ) -> DeliveryFiles {
+        let mut files = Vec::from_iter(opened);
+        for (_, file) in &mut files {
+            self.finish_adoption(step, file);
+        }
+        for ix in Vec::from_iter(self.transfers.with_reference(row, reference)) {
+            if files.iter().all(|(known, _)| *known != ix) {
+                let mut file = self.open_file(DocumentSlot::Transfer(ix));
+                self.finish_adoption(step, &mut file);
+                files.push((ix, file));
+            }
+        }
+        files.sort_by_key(|(ix, _)| self.transfers.get(*ix).made_seq);
+        files
+    }
+
+    /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
+    pub(in crate::commands::pairing) fn reconcile_delivery(
+        &mut self,
+        step: &mut Step,
+        (ix, file): (TransferSlot, OpenFile),
+
+        at_ms: i64,
+    ) -> DeliveryFiles {
+        let transfer = self.transfers.get(ix);
+        let mut files = match transfer.tagged.reference.clone() {
+            Some(reference) => self.open_deliveries(step, (transfer.to, &reference), Some((ix, file))),
+            None => vec![(ix, file)],
+        };
+        self.reconcile_deliveries(step, &mut files, at_ms);
+        files
+    }
+
+    /// Follows the announcement or a change of a delivery, whose goods may have been reported already.
+    pub(crate) fn review_deliveries(&mut self, step: &mut Step, ix: TransferSlot) {
+        self.review_deliveries_at(step, ix, self.clock.utc().0.0);
+    }
+
+    pub(in crate::commands::pairing) fn review_deliveries_at(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        at_ms: i64,
+    ) {
+        let file = self.open_file(DocumentSlot::Transfer(ix));
+        let files = self.reconcile_delivery(step, (ix, file), at_ms);
+        self.close_deliveries(step, files);
+    }
+
+    pub(in crate::commands::pairing) fn reconcile_deliveries(
+        &mut self,
+        step: &mut Step,
+        files: &mut DeliveryFiles,
+        at_ms: i64,
+    ) {
+        if files.len() > 1 {
+            self.divide_receipts(step, files, at_ms);
+        }
+        for (_, file) in files.iter_mut().filter(|(_, file)| file.content.if_any().is_some()) {
+            self.reconcile(step, file);
+        }
+    }
+
+    pub(in crate::commands::pairing) fn close_deliveries(
+        &mut self,
+        step: &mut Step,
+        files: DeliveryFiles,
+    ) -> Option<Seq> {
+        files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
+    }
+
+    /// Divides the receipts around `at_ms` that have only the reference.
+    fn divide_receipts(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+        let row = self.row_key(self.transfers.get(files[0].0).to);
+        // Each receipt has its units, and the position of the last delivery that had any.
+        let mut receipts: BTreeMap<u128, (FiledReport, u64, usize)> = BTreeMap::new();
+        for (position, (_, file)) in files.iter_mut().enumerate() {
+            for part in &mut file.content.reports {
+                let is_near = part.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS;
+                if part.is_by_reference
+                    && is_near
+                    && !part.goods.is_empty()
+                    && self.check_unbookable(step, part).is_ok()
+                {
+                    let (_, qty, home) = receipts.entry(part.id).or_insert_with(|| (part.clone(), 0, 0));
+                    *qty += part.goods.drain(..).map(|line| line.qty.get()).sum::<u64>();
+                    *home = position;
+                }
+            }
+        }
+        let mut receipts = Vec::from_iter(receipts.into_values());
+        receipts.sort_by_key(|(it, ..)| {
+            (it.occurred_at_ms, it.first_booked.first().map_or(u64::MAX, |it| it.0.0))
+        });
+        let mut vacancies = Vec::from_iter(files.iter().map(|(ix, file)| self.vacancy(*ix, file, &row)));
+        for (receipt, qty, home) in receipts {
+            let is_eligible = |position: usize| {
+                let (ix, file) = &files[position];
+                position == home || (self.can_have_brought(*ix, &receipt) && self.has_room(file, 1))
+            };
+            let parts = divide(&receipt, qty, home, &mut vacancies, &is_eligible);
+            let is_split = receipt.is_split || parts[home] < qty;
+            if receipt.event.is_some() && self.recent.events().get(receipt.id).is_none() {
+                // A void finds the other deliveries through the reference in this record.
+                let report = receipt.as_event(&row.store, self.document_id(files[home].1.document));
+                self.track_event(
+                    step,
+                    receipt.id,
+                    TrackedEvent { report: Some(report), ..TrackedEvent::default() },
+                );
+            }
+            for ((_, file), qty) in files.iter_mut().zip(parts) {
+                if qty > 0 && file.report_mut(receipt.id).is_none() {
+                    let unbooked = FiledReport {
+                        goods: Vec::new(),
+                        shares: BTreeMap::new(),
+                        booked: Vec::new(),
+                        ..receipt.clone()
+                    };
+                    file.content.reports.push(unbooked);
+                }
+                if let Some(part) =
+                    file.report_mut(receipt.id).filter(|part| part.goods.is_empty() || qty > 0)
+                {
+                    let kept = part.goods.first().map_or(0, |line| line.qty.get());
+                    part.goods = Vec::from_iter(line_of(&row, kept + qty));
+                    part.is_split = is_split;
+                }
+            }
+        }
+    }
+
+    fn vacancy(&self, ix: TransferSlot, file: &OpenFile, row: &RowKey) -> Vacancy {
+        let tallies = self.tally_receipts(ix, file);
+        let tally = tallies.get(row);
+        Vacancy {
+            expected: expected_units(self.transfers.get(ix)),
+            booked: self.unfiled_receipts(ix, file).saturating_add(tally.map_or(0, Tally::units)),
+            totals: tally.map_or([0; 4], |tally| tally.totals),
+            latest_ms: tally.map(|tally| tally.latest_ms),
+        }
+    }
+}

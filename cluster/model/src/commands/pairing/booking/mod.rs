@@ -1,0 +1,189 @@
+//! Books the shares of filed reports, and takes back those that have changed. A reversal and the booking that replaces it occur at
+//! the times of their reports, so counts in between stay right.
+
+mod cover;
+pub(super) mod deliveries;
+pub mod moved;
+mod orders;
+mod unannounced;
+mod unpaid;
+
+use super::file::{DocumentSlot, OpenFile};
+use super::shares::changed_shares;
+use super::shares::units::{line_of, row_of};
+use crate::commands::events::matching::{MATCHED, MATCHED_REASON};
+use crate::commands::events::reopening::Reopening;
+use crate::commands::events::reversal::{OnReturned, Planned};
+use crate::commands::{Attribution, Step};
+use crate::tables::recent::events::EventKind;
+use crate::tables::reports::{Act, FiledReport, Share, Shares};
+use crate::wire::key::filed_record_id;
+use crate::{EventId, Inventory, Original, Reason, ReasonCode, Refusal, UtcMillis};
+
+/// Why a report's booking is taken back.
+#[derive(Clone, Copy)]
+pub enum Unbooking<'a> {
+    /// Its share has changed.
+    Match,
+    Void(Attribution<'a>, &'a EventId),
+}
+
+impl Inventory {
+    /// Gives each report of `act` its `wanted` shares.
+    fn rebook_reports(&mut self, step: &mut Step, file: &mut OpenFile, act: Act, mut wanted: Vec<Shares>) {
+        let document = file.document;
+        let is_reversible = |report: &FiledReport| self.check_unbookable(step, report).is_ok();
+        let mut changed = changed_shares(&file.content.reports, act, &mut wanted, &is_reversible);
+        changed.sort_by_key(|&position| {
+            let report = &file.content.reports[position];
+            (report.occurred_at_ms, position)
+        });
+        let is_displacing = changed.iter().any(|&position| !file.content.reports[position].booked.is_empty());
+        let picks = self.suspend_picks(document, is_displacing && act == Act::HandOver);
+        for &position in changed.iter().rev() {
+            self.unbook_report(step, document, &mut file.content.reports[position], Unbooking::Match);
+        }
+        for position in changed {
+            let report = &mut file.content.reports[position];
+            let incoming = file.incoming.as_mut().filter(|it| it.id == report.id && it.last.is_none());
+            let time = incoming.as_ref().map_or(Some(UtcMillis(report.occurred_at_ms)), |it| it.occurred_at);
+            let before = self.clock.last_seq;
+            report.shares = std::mem::take(&mut wanted[position]);
+            self.book_shares(step, document, report, time, incoming.is_none());
+            if let Some(incoming) = incoming.filter(|_| self.clock.last_seq > before) {
+                incoming.last = Some(self.clock.last_seq);
+            }
+        }
+        self.resume_picks(step, picks);
+    }
+
+    pub(super) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
+        reversible_groups(report.act, &report.booked)
+            .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
+    }
+
+    /// Plans a reversal that was checked before others were booked. Only a total at its limit can refuse it now, and the next count then
+    /// corrects the row.
+    pub(super) fn plan_checked_reversals<'a>(
+        &self,
+        step: &Step,
+        originals: &'a [Original],
+    ) -> Option<Vec<Planned<'a>>> {
+        let planned = self.plan_reversals(step, originals, OnReturned::Reopen);
+        debug_assert!(
+            matches!(planned, Ok(_) | Err(Refusal::QuantityOutOfRange { .. })),
+            "a checked booking stays reversible: {:?}",
+            planned.as_ref().err()
+        );
+        planned.ok()
+    }
+
+    /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
+    pub(super) fn unbook_report(
+        &mut self,
+        step: &mut Step,
+        document: DocumentSlot,
+        report: &mut FiledReport,
+        cause: Unbooking<'_>,
+    ) {
+        let first = step.records.len();
+        let mut booked = std::mem::take(&mut report.booked);
+        if std::mem::take(&mut report.shares).is_empty() {
+            debug_assert!(booked.is_empty(), "only a share has movements");
+            return;
+        }
+        let reason = Reason::new(MATCHED_REASON).ok();
+        let (by, void, content) = match cause {
+            Unbooking::Void(by, void) => (by, Some(void), 0),
+            Unbooking::Match => {
+                // Even for an undated report, a count must absorb either both the reversal and the new booking or neither.
+                for original in &mut booked {
+                    original.occurred_at = Some(UtcMillis(report.occurred_at_ms));
+                }
+                let code = Some(ReasonCode::Matched);
+                (Attribution { reason: reason.as_ref(), code, ..report.by() }, None, MATCHED)
+            }
+        };
+        for originals in reversible_groups(report.act, &booked) {
+            let Some(planned) = self.plan_checked_reversals(step, originals) else { continue };
+            self.book_reversals(step, by, &planned, void, content);
+            match planned.first().map(|it| it.reopening) {
+                Some(reopening)
+                    if report.part.is_none() && (report.event.is_some() || reopening.reserves()) =>
+                {
+                    self.remove_emptied_part(reopening);
+                }
+                Some(Reopening::Fulfillment { order, .. } | Reopening::Return { order, .. }) => {
+                    self.keep_request_id(order, report);
+                }
+                _ => {}
+            }
+        }
+        if matches!(document, DocumentSlot::Order(_)) {
+            self.untrack_prepaid(step, report.id);
+        }
+        if void.is_none() {
+            step.link_movements(first);
+        }
+    }
+
+    /// Books the shares of a report at `time`, and lowers `covered` to what the document has taken.
+    pub(super) fn book_shares(
+        &mut self,
+        step: &mut Step,
+        document: DocumentSlot,
+        report: &mut FiledReport,
+        time: Option<UtcMillis>,
+        has_waited: bool,
+    ) {
+        debug_assert!(report.booked.is_empty(), "the earlier booking has been taken back");
+        let first = step.records.len();
+        let lines_with = |report: &FiledReport, qty_of: fn(&Share) -> u64| {
+            let rows = report.goods.iter().map(row_of);
+            Vec::from_iter(rows.filter_map(|row| line_of(&row, qty_of(report.shares.get(&row)?))))
+        };
+        let covered = self.cover_lines(step, document, report, &lines_with(report, |share| share.covered));
+        for (row, share) in &mut report.shares {
+            debug_assert!(covered.of(row) <= share.covered, "a document takes at most what it is offered");
+            share.covered = covered.of(row);
+        }
+        let what = match report.act {
+            Act::HandOver => EventKind::Sale(None),
+            Act::Return => EventKind::Return(None),
+            Act::Receipt => EventKind::Delivery(None),
+        };
+        self.book_plain(step, report.by(), &what, lines_with(report, |share| share.units - share.covered));
+        self.date_report(step, first, report, time);
+        // The ledger names the document of the other movements.
+        for original in report.booked.iter().filter(|it| it.document.is_none()) {
+            self.mark_document(filed_record_id(original.seq), document);
+        }
+        if let DocumentSlot::Order(ix) = document
+            && report.act == Act::HandOver
+            && !self.orders.get(ix).is_deferred()
+        {
+            self.date_prepaid_share(step, ix, report, &covered, has_waited);
+        }
+        step.link_movements(first);
+    }
+
+    /// Dates the movements from position `first` on, and records them as the booking of `report`.
+    pub(super) fn date_report(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        report: &mut FiledReport,
+        time: Option<UtcMillis>,
+    ) {
+        self.date_movements_at(step, first, report.event.as_ref(), time);
+        if report.is_dated {
+            self.note_occurrence(step, first, UtcMillis(report.occurred_at_ms));
+        }
+        report.booked = self.originals_in(step, first, self.clock.last_seq);
+    }
+}
+
+/// The movements of a booking that are reversed together. A transfer takes back one at a time, and its excess first.
+pub(super) fn reversible_groups(act: Act, booked: &[Original]) -> impl Iterator<Item = &[Original]> {
+    booked.rchunks(if act == Act::Receipt { 1 } else { usize::MAX })
+}

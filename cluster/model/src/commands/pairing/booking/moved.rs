@@ -1,0 +1,136 @@
+//! A store may hand over units that have meanwhile moved to another store, for example because its count of the emptied shelf arrived
+//! first. The units then move back, so that the other store does not ship them again.
+
+use std::collections::BTreeMap;
+
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::commands::op::content::hash_of;
+use crate::commands::op::requests::Terms;
+use crate::commands::pairing::shares::units::{Units, line_of, row_of};
+use crate::commands::{Attribution, Step};
+use crate::tables::OrderSlot;
+use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
+
+/// Units of a row, and the row that they go to.
+pub type Move = (Line, RowKey);
+
+impl Inventory {
+    /// Records which of an order's open units have changed stores since it had those `before`.
+    pub(crate) fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
+        let after = self.order_units(ix, |line| line.reserved);
+        let lost = before.less(&after);
+        let gained = after.less(before);
+        let tags = &self.orders.get(ix).tagged;
+        let mut moved_out = self.units_in(&tags.rare.moved_out);
+        let mut moved_in = self.units_in(&tags.rare.moved_in);
+        let mut arrivals = self.by_item(&gained);
+        for (row, qty) in lost.iter() {
+            moved_out.add(row, arrivals.take(self.final_id(&row.item), qty));
+            moved_in.take(row, qty);
+        }
+        let mut departures = self.by_item(&lost);
+        for (row, qty) in gained.iter() {
+            let moved = departures.take(self.final_id(&row.item), qty);
+            moved_in.add(row, moved);
+            moved_out.take(row, moved);
+        }
+        self.change_order_tags(ix, |tags| {
+            tags.rare.moved_out = moved_out.lines();
+            tags.rare.moved_in = moved_in.lines();
+            tags.rare.reclaimed.clear();
+        });
+    }
+
+    /// The moves back that give each row as many of its `needed` open units as it once had.
+    pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
+        let order = self.orders.get(ix);
+        if order.tagged.rare.moved_out.is_empty() || !order.awaits_fulfillment() {
+            return Vec::new();
+        }
+        let open = self.order_units(ix, |line| line.reserved);
+        let moved_out = self.units_in(&order.tagged.rare.moved_out);
+        let spare = open.less(needed);
+        let mut donors: BTreeMap<ItemId, Vec<(RowKey, u64)>> = BTreeMap::new();
+        for (row, qty) in self.units_in(&order.tagged.rare.moved_in).iter() {
+            donors
+                .entry(self.final_id(&row.item).clone())
+                .or_default()
+                .push((row.clone(), qty.min(spare.of(row))));
+        }
+        let mut moves = Vec::new();
+        for (row, missing) in needed.less(&open).iter() {
+            let mut missing = missing.min(moved_out.of(row));
+            for (donor, spare) in donors.get_mut(self.final_id(&row.item)).into_iter().flatten() {
+                let qty = missing.min(*spare);
+                missing -= qty;
+                *spare -= qty;
+                moves.extend(line_of(donor, qty).map(|units| (units, row.clone())));
+            }
+        }
+        moves
+    }
+
+    pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
+        let moves = self.moves_back(ix, needed);
+        let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
+        if self.move_units(step, ix, &moves, "handed over by the earlier store") {
+            self.change_order_tags(ix, |tags| tags.rare.reclaimed = [earlier, moves].concat());
+        }
+    }
+
+    /// Moves reclaimed units away again if their hand-over no longer stands. Returns whether any have moved.
+    pub(super) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
+        let reclaimed = &self.orders.get(ix).tagged.rare.reclaimed;
+        if reclaimed.is_empty() {
+            return false;
+        }
+        let mut open = self.order_units(ix, |line| line.reserved);
+        let mut moves = Vec::new();
+        let mut kept = Vec::new();
+        for (units, row) in reclaimed {
+            let row = self.current_row(row);
+            let donor = self.current_row(&row_of(units));
+            let qty = open.take(&row, units.qty.get());
+            kept.extend(line_of(&donor, units.qty.get() - qty).map(|rest| (rest, row.clone())));
+            moves.extend(line_of(&row, qty).map(|units| (units, donor)));
+        }
+        let has_moved = self.move_units(step, ix, &moves, "the earlier store's hand-over was taken back");
+        if has_moved {
+            self.change_order_tags(ix, |tags| tags.rare.reclaimed = kept);
+        }
+        has_moved
+    }
+
+    /// Moves open units whatever is available. Returns whether the order has changed.
+    pub(crate) fn move_units(
+        &mut self,
+        step: &mut Step,
+        ix: OrderSlot,
+        moves: &[Move],
+        reason: &str,
+    ) -> bool {
+        if moves.is_empty() {
+            return false;
+        }
+        let mut open = self.order_units(ix, |line| line.reserved);
+        for (units, to) in moves {
+            let qty = open.take(&row_of(units), units.qty.get());
+            debug_assert_eq!(qty, units.qty.get(), "only open units move");
+            open.add(to, qty);
+        }
+        let order = self.orders.get(ix).id;
+        let forced = Vec::from_iter(moves.iter().map(|(_, to)| to.clone()));
+        let metadata = Metadata::default();
+        let terms = Terms { forced: &forced, is_fact: true, ..Terms::of_order(order, &metadata) };
+        let hash = xxh3_128(&codec::encode(&(order, self.clock.last_seq)));
+        let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
+        let reason = Reason::new(reason).ok();
+        let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
+        let has_moved = self.swap_hold(step, by, ix, (hold, &hash_of(&hold)), &open.lines(), &terms).is_ok();
+        if has_moved {
+            self.update_picks(step, by, ix, &[]);
+        }
+        has_moved
+    }
+}

@@ -1,0 +1,130 @@
+//! Goods that nobody has announced have no document to keep their reports. Their receipts wait under their reference, and are
+//! tallied there if they have several reporters.
+
+use super::deliveries::NEXT_DELIVERY_MS;
+use crate::collections::btree::map_of;
+use crate::commands::booking::step::ArrivalChange;
+use crate::commands::events::matching::{MATCHED, MATCHED_REASON};
+use crate::commands::events::reversal::OnReturned;
+use crate::commands::pairing::notices::TalliedLine;
+use crate::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
+use crate::commands::pairing::shares::units::line_of;
+use crate::commands::{Attribution, Step};
+use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
+use crate::tables::recent::events::{EventKind, Report};
+use crate::tables::recent::keys::ReferenceMatch;
+use crate::tables::reports::{Act, FiledReport};
+use crate::tables::{IndexKey, RowSlot, TrackedEvent};
+use crate::{Inventory, Original, Reason, ReasonCode};
+
+impl Inventory {
+    /// Follows the arrival or the removal of a receipt that has only a reference.
+    pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
+        let (EventKind::Delivery(None), Some(reference), Some(time)) =
+            (&receipt.what, &receipt.reference, receipt.occurred_at)
+        else {
+            return;
+        };
+        for (item, _) in &receipt.goods {
+            let item = self.stocked_as(&receipt.store, item);
+            if let Some(row) = self.find_row(&receipt.store, &item).filter(|_| self.rules().filed_reports) {
+                self.tally_unannounced(
+                    step,
+                    row,
+                    ReferenceMatch::under(self.rules()).index_key(&receipt.store, &item, reference),
+                    time.0,
+                );
+            }
+        }
+    }
+
+    /// The units of a waiting receipt on `row` that it has booked, and those that others have.
+    fn waiting_units(&self, event: &TrackedEvent, row: RowSlot) -> (u64, u64) {
+        let key = self.row_key(row);
+        let booked =
+            event.uncovered().filter(|it| self.current_row(&it.row) == key).map(|it| it.delta.unsigned_abs());
+        let paired =
+            event.paired.iter().filter(|(other, _)| self.current_slot(*other) == row).map(|(_, qty)| qty);
+        (booked.sum(), paired.sum())
+    }
+
+    fn tally_unannounced(&mut self, step: &mut Step, row: RowSlot, key: IndexKey, at_ms: i64) {
+        let waiting = self.recent.events_under(key).filter(|(_, event)| event.is_pending);
+        let by_arrival = map_of(
+            waiting.map(|(id, event)| ((event.first_booked.first().map_or(0, |it| it.0.0), id), event)),
+        );
+        let mut receipts = Vec::new();
+        let mut claims = Vec::new();
+        let mut is_shared = self.recent.reviews().get(key.as_document()).is_some();
+        for ((_, id), event) in by_arrival {
+            let report =
+                event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
+            debug_assert!(report.is_some(), "only receipts and returns wait under a reference");
+            let report =
+                report.filter(|it| it.act == Act::Receipt || !self.rules().returns_apart_from_receipts);
+            let Some(report) = report.filter(|it| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS)
+            else {
+                continue;
+            };
+            let (booked, paired) = self.waiting_units(event, row);
+            claims.push(Claim::of(receipts.len(), &report, booked + paired));
+            receipts.push((id, booked));
+            is_shared |= paired > 0 || report.source() != claims[0].source;
+        }
+        let tally = tally(DocumentLine { act: Act::Receipt, ..DocumentLine::default() }, claims);
+        for allotment in tally.allotments.iter().rev() {
+            let (id, booked) = receipts[allotment.claim.report];
+            if is_shared && booked != allotment.units {
+                self.rebook_unannounced(step, id, row, allotment.units, allotment.claim.qty);
+            }
+        }
+        let events = receipts.iter().filter_map(|(id, _)| self.recent.events().get(*id));
+        let movements = events.flat_map(TrackedEvent::uncovered).map(|it| it.seq).collect();
+        let change = ArrivalChange::Tallied {
+            movements,
+            totals: tally.reporters_totals(),
+            paperwork: Paperwork::Reference,
+        };
+        step.arrival_changes.push((row, change));
+        if !is_shared {
+            return;
+        }
+        let line = TalliedLine {
+            act: Act::Receipt,
+            row: &self.row_key(row),
+            tally: &tally,
+            is_open: tally.apart_ms > NEXT_DELIVERY_MS,
+        };
+        // Nothing stores the earlier finding, so this one replaces any.
+        self.review_agreement(step, key.as_document(), &mut Some(0), &[line]);
+    }
+
+    /// Leaves `units` of the `reported` ones booked for a waiting receipt.
+    fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
+        let Some(mut event) = self.recent.events().get(id).cloned() else {
+            debug_assert!(false, "the tally has only stored events");
+            return;
+        };
+        let Some(report) = event.report.clone() else {
+            debug_assert!(false, "a waiting event has its report");
+            return;
+        };
+        let key = self.row_key(row);
+        let on_row = event.booked.extract_if(.., |it| self.current_row(&it.row) == key);
+        let originals = Vec::from_iter(on_row.map(|it| Original { occurred_at: report.occurred_at, ..it }));
+        // The row may have been removed since, or be at its limit. The receipt then keeps its units.
+        let Ok(planned) = self.plan_reversals(step, &originals, OnReturned::Reopen) else { return };
+        let first = step.records.len();
+        let reason = Reason::new(MATCHED_REASON).ok();
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
+        self.book_reversals(step, by, &planned, None, MATCHED);
+        let lines = Vec::from_iter(line_of(&key, units));
+        event
+            .booked
+            .extend(self.book_unfiled(step, &report, &lines, report.occurred_at, true).unwrap_or_default());
+        step.link_movements(first);
+        event.paired.retain(|(other, _)| self.current_slot(*other) != row);
+        event.paired.extend((reported > units).then_some((row, reported - units)));
+        self.track_event(step, id, event);
+    }
+}

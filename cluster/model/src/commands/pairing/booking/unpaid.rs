@@ -1,0 +1,89 @@
+//! Goods that are handed over for an order which awaits payment, such as one that the buyer pays at the till.
+//!
+//! They are booked as a plain sale, and the order stops reserving them: its line shows them as confirmed. A payment reserves them again
+//! for a moment, and the order then takes the sale over. Without one, the order ends as any unpaid order does.
+
+use crate::commands::pairing::shares::units::Units;
+use crate::commands::{Attribution, Step};
+use crate::tables::{HoldSlot, OrderSlot, signed};
+use crate::{HoldKind, Inventory, MovementKind, OrderStatus, Reason, Refusal};
+
+impl Inventory {
+    /// Lets an unpaid order reserve all of its units except those that were `sold`.
+    pub(super) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
+        if self.orders.get(ix).status != OrderStatus::Placed {
+            return;
+        }
+        let hold = self.hold_of(ix);
+        debug_assert!(
+            self.holds.get(hold).ended_by.is_none(),
+            "the hold of an order that awaits payment is open"
+        );
+        let cause = self.cause_of_hold(hold);
+        let reason = Reason::new("handed over before payment").ok();
+        let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
+        let before = self.clock.last_seq;
+        let mut lines = Vec::from_iter(self.holds.get(hold).lines.iter());
+        for line in &mut lines {
+            let ordered = line.reserved + line.confirmed;
+            let reserved = ordered.saturating_sub(sold.of(&self.row_key(line.row)));
+            let grows = reserved > line.reserved;
+            if grows && self.check_blockable(line.row, reserved - line.reserved).is_err() {
+                continue;
+            }
+            // A reservation always states the whole line.
+            let released = if grows { line.reserved } else { line.reserved - reserved };
+            if released > 0 {
+                let what = (MovementKind::Released, cause.clone(), HoldKind::Reservation);
+                self.unreserve(step, by, line.row, released, what);
+            }
+            if grows {
+                let row = self.kept_row(step, by, line.row);
+                self.book(step, by, row, (MovementKind::Reserved, signed(reserved), cause.clone()));
+            }
+            line.reserved = reserved;
+            line.confirmed = ordered - reserved;
+        }
+        let last = self.clock.last_seq;
+        if last > before {
+            self.change_hold(hold, |hold| {
+                hold.lines = lines.into_iter().collect();
+                hold.last_seq = last.0;
+            });
+            self.index_claims(ix);
+            self.raise_version(ix);
+        }
+    }
+
+    pub(crate) fn has_sold_units(&self, ix: OrderSlot) -> bool {
+        let order = self.orders.get(ix);
+        order.status == OrderStatus::Placed
+            && self.holds.get(self.hold_of(ix)).lines.iter().any(|line| line.confirmed > 0)
+    }
+
+    /// Reserves all units of an unpaid order that is about to be paid or committed.
+    pub(crate) fn reserve_sold_units(&mut self, step: &mut Step, ix: OrderSlot) -> Result<(), Refusal> {
+        if self.has_sold_units(ix) {
+            for line in self.holds.get(self.hold_of(ix)).lines.iter() {
+                self.check_blockable(line.row, line.confirmed)?;
+            }
+            self.free_sold_units(step, ix, &Units::default());
+        }
+        Ok(())
+    }
+
+    /// The hold of an unpaid order has sold nothing itself, so all of its units end as expired or released.
+    pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
+        if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
+            return;
+        }
+        self.change_hold(hold, |hold| {
+            hold.lines.change(|lines| {
+                for line in lines.iter_mut() {
+                    line.released += if is_expiry { 0 } else { line.confirmed };
+                    line.confirmed = 0;
+                }
+            });
+        });
+    }
+}

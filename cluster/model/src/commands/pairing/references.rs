@@ -1,0 +1,145 @@
+//! Finds the order that a sale or a return names by its reference.
+
+use std::cmp::Reverse;
+
+use super::shares::units::row_of;
+use crate::commands::{Attribution, Step};
+use crate::tables::OrderSlot;
+use crate::tables::recent::events::{EventKind, Report, Sender};
+use crate::{Inventory, OrderId, Reference, Reporter};
+
+/// How much older than its order a receipt may seem, because the till's clock is behind.
+const CLOCK_TOLERANCE_MS: i64 = 60 * 60_000;
+
+/// Up to this age, an older receipt may still be the order's, from a till with a wrong time zone.
+const ZONE_TOLERANCE_MS: i64 = 14 * 60 * 60_000;
+
+/// How well a report fits an order with its reference, the best first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Fit {
+    /// The store has units of its goods that the reporter has not told of.
+    UntoldUnits,
+    SameRow,
+    /// The goods may be a substitute.
+    SameStore,
+    SameItem,
+    None,
+}
+
+impl Inventory {
+    /// Makes a sale or a return one of the order that it names.
+    pub(crate) fn with_named_order(&self, by: Attribution<'_>, mut report: Report) -> Report {
+        if !self.rules().filed_reports {
+            return self.with_rung_up_order(report);
+        }
+
+        let what = match (&report.what, by.order_reference, &report.reference) {
+            (EventKind::Sale(None), Some(reference), _) => self.named_sale(&report, reference),
+            (EventKind::Sale(None), None, Some(receipt)) => {
+                EventKind::Sale(self.best_order(&report, receipt, Fit::SameStore, CLOCK_TOLERANCE_MS))
+            }
+            (EventKind::Return(None), Some(reference), _) => {
+                EventKind::Return(self.order_taken_back(&report, reference))
+            }
+            (EventKind::Return(None), None, Some(receipt)) => {
+                EventKind::Return(self.best_order(&report, receipt, Fit::SameItem, CLOCK_TOLERANCE_MS))
+            }
+            _ => return report,
+        };
+        if what != report.what {
+            report.what = what;
+            report.reporter = by.reporter.map_or(Sender::Till, Sender::Stated);
+        }
+        report
+    }
+
+    pub(super) fn named_sale(&self, report: &Report, reference: &Reference) -> EventKind {
+        let found = self.best_order(report, reference, Fit::None, i64::MAX);
+        let order = found.or_else(|| reference.as_str().trim().parse().ok());
+        order.map_or_else(|| EventKind::NamedSale(reference.clone()), |order| EventKind::Sale(Some(order)))
+    }
+
+    /// The order of a return that names one, whichever store the goods left from.
+    pub(crate) fn order_taken_back(&self, report: &Report, reference: &Reference) -> Option<OrderId> {
+        if !self.rules().filed_reports {
+            return self.order_of_return(report, Some(reference));
+        }
+        self.best_order(report, reference, Fit::None, i64::MAX)
+    }
+
+    /// The choice must not depend on which orders have been archived.
+    fn best_order(
+        &self,
+        report: &Report,
+        reference: &Reference,
+        worst: Fit,
+        tolerance_ms: i64,
+    ) -> Option<OrderId> {
+        let named = self.orders_to_ring_up(&report.store, Some(reference));
+        let is_return = matches!(report.what, EventKind::Return(_));
+        let ranked = named.into_iter().filter_map(|id| {
+            let ix = self.orders.find(id)?;
+            let placed = self.orders.get(ix).created_at();
+            let lead_ms =
+                placed.zip(report.occurred_at).map_or(0, |(placed, sold)| placed.0.saturating_sub(sold.0));
+            let fit = self.fit(ix, report);
+            // Of those that wait for the goods the oldest comes first, and of the others the newest.
+            let is_waiting = fit == Fit::UntoldUnits || is_return;
+            let is_stale = !is_return && self.ended_long_before(ix, report);
+            let rank = (is_stale, fit, placed.filter(|_| is_waiting), Reverse(placed), id);
+            (fit <= worst && lead_ms <= tolerance_ms).then_some(rank)
+        });
+        ranked.min().map(|(.., id)| id)
+    }
+
+    fn ended_long_before(&self, ix: OrderSlot, report: &Report) -> bool {
+        let (now, offset_ms) = self.clock.utc();
+        let order = self.orders.get(ix);
+        let ended = order.ended_at.filter(|_| order.is_deferred()).map(|at| at.to_utc(offset_ms));
+        ended.is_some_and(|at| report.occurred_at.unwrap_or(now).0.saturating_sub(at.0) > ZONE_TOLERANCE_MS)
+    }
+
+    fn fit(&self, ix: OrderSlot, report: &Report) -> Fit {
+        let tags = &self.orders.get(ix).tagged;
+        let items = self.items_of_order(ix);
+        let has_item = report.goods.iter().any(|(item, _)| items.contains(self.final_id(item)));
+        if has_item && matches!(report.what, EventKind::Return(_)) {
+            let returnable = self.by_item(&self.order_units(ix, |line| line.confirmed));
+            let has_left = report.goods.iter().any(|(item, _)| returnable.of(self.final_id(item)) > 0);
+            return if has_left { Fit::UntoldUnits } else { Fit::SameRow };
+        }
+        let reporter = if let Sender::Stated(reporter) = report.reporter { reporter } else { Reporter::Till };
+        let mut untold = self.order_units(ix, |line| line.reserved + line.confirmed);
+        for told in tags.rare.reported.iter().filter(|it| it.reporter == reporter) {
+            untold.take(&told.row, told.qty);
+        }
+        let mut once_had = self.order_units(ix, |line| line.granted);
+        let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
+        for line in tags.rare.moved_out.iter().chain(removed) {
+            once_had.add(&self.current_row(&row_of(line)), line.qty.get());
+        }
+        let rows = Vec::from_iter(report.lines().iter().map(row_of));
+        if rows.iter().any(|row| untold.of(row) > 0) {
+            Fit::UntoldUnits
+        } else if rows.iter().any(|row| once_had.of(row) > 0) {
+            Fit::SameRow
+        } else if once_had.iter().any(|(row, _)| row.store == report.store) {
+            Fit::SameStore
+        } else if has_item {
+            Fit::SameItem
+        } else {
+            Fit::None
+        }
+    }
+
+    /// Tells a person about a sale that only its time keeps from being an order's hand-over.
+    pub(crate) fn review_plain_sale(&self, step: &mut Step, report: &Report) {
+        if self.rules().filed_reports
+            && report.what == EventKind::Sale(None)
+            && let Some(receipt) = &report.reference
+            && let Some(order) = self.best_order(report, receipt, Fit::UntoldUnits, ZONE_TOLERANCE_MS)
+        {
+            self.notify_of_early_sale(step, order, report);
+        }
+    }
+}

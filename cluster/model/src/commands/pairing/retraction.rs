@@ -1,0 +1,302 @@
+//! Takes a report out of its file, for a void or a reversal. The remaining reports then book whatever it had booked for them.
+
+use super::booking::{Unbooking, reversible_groups};
+use super::file::{DocumentSlot, OpenFile};
+use super::shares::units::{line_of, row_of};
+use crate::collections::btree::set_of;
+use crate::commands::events::reopening::REVERSED_CONTENT;
+use crate::commands::events::reversal::{OnReturned, irreversible};
+use crate::commands::op::content::hash_of;
+use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::tables::TrackedEvent;
+use crate::tables::reports::{Act, FiledReport, Retraction};
+use crate::wire::key::{filed_event_id, filed_record_id};
+use crate::{ArchiveId, EventId, Inventory, Irreversible, Original, Refusal, Reverse, RowKey, Seq, StoreId};
+
+/// What a reversal takes out of one filed report.
+struct Selection {
+    position: usize,
+    originals: Vec<Original>,
+    /// The rows on which nothing of the report stays, not even the units that others have booked.
+    rows: Vec<RowKey>,
+}
+
+impl Inventory {
+    fn files_of(&self, documents: &mut dyn Iterator<Item = ArchiveId>) -> Vec<OpenFile> {
+        set_of(documents)
+            .into_iter()
+            .filter_map(|id| Some(self.stored_file(self.find_document(id)?)))
+            .collect()
+    }
+
+    /// The files that have event `id`.
+    fn files_with_event(&self, step: &Step, id: u128) -> Vec<OpenFile> {
+        let tracked = self.recent.events().get(id).map_or_default(|event| self.documents_of_event(event));
+        let mut files =
+            self.files_of(&mut self.marked_document(step, filed_event_id(id)).into_iter().chain(tracked));
+        files.retain_mut(|file| file.report_mut(id).is_some());
+        files
+    }
+
+    /// The record from which a void tracks event `id`, if that is filed.
+    pub(crate) fn filed_event(
+        &self,
+        step: &Step,
+        store: &StoreId,
+        id: u128,
+    ) -> Result<Option<TrackedEvent>, Refusal> {
+        let Some(document) = self.marked_document(step, filed_event_id(id)) else { return Ok(None) };
+        let mut file = self.find_document(document).map(|slot| self.stored_file(slot));
+        let report = file.as_mut().and_then(|file| file.report_mut(id)).filter(|report| !report.is_split);
+        let report = report.ok_or(irreversible(Irreversible::TooOld))?;
+        Ok(Some(TrackedEvent { report: Some(report.as_event(store, document)), ..TrackedEvent::default() }))
+    }
+
+    /// Takes back a voided event. `event` gets all that is needed to book it again.
+    pub(crate) fn unfile_event(
+        &mut self,
+        step: &mut Step,
+        (by, void): (Attribution<'_>, &EventId),
+        id: u128,
+        event: &mut TrackedEvent,
+    ) -> Result<(), Refusal> {
+        let mut files = self.files_with_event(step, id);
+        let mut goods = self.reported_goods(event);
+        for report in files.iter().flat_map(|file| &file.content.reports).filter(|report| report.id == id) {
+            self.check_unbookable(step, report)?;
+            goods.extend(report.goods.iter().map(|line| (line.item.clone(), line.qty)));
+            if !report.first_booked.is_empty() {
+                event.first_booked.clone_from(&report.first_booked);
+            }
+        }
+        if let Some(report) = event.report.as_mut().filter(|_| !files.is_empty()) {
+            report.goods = goods;
+        }
+        self.unbook(step, by, id, event, Some(void))?;
+        for file in &mut files {
+            let picks = self.suspend_picks(file.document, file.content.reports.len() > 1);
+            for mut report in Vec::from_iter(file.content.reports.extract_if(.., |report| report.id == id)) {
+                self.unbook_report(step, file.document, &mut report, Unbooking::Void(by, void));
+            }
+            self.reconcile(step, file);
+            self.resume_picks(step, picks);
+        }
+        let at_ms = event.report.as_ref().and_then(|report| report.occurred_at).map_or(0, |time| time.0);
+        self.close_after_retraction(step, files, at_ms);
+        if let Some(report) = &event.report {
+            self.review_unannounced(step, report);
+        }
+        Ok(())
+    }
+
+    /// The files that may have the report which the record `named` stands for. The leader has found `originals` for it.
+    fn files_with_record(&self, step: &Step, named: Seq, originals: &[Original]) -> Vec<OpenFile> {
+        if !self.rules().filed_reports {
+            return Vec::new();
+        }
+        let records = originals.iter().map(|it| it.seq).chain([named]);
+        let marked = records.filter_map(|seq| self.marked_document(step, filed_record_id(seq)));
+        self.files_of(&mut originals.iter().filter_map(Original::archive_id).chain(marked))
+    }
+
+    /// The filed reports that a reversal would change, each with only the goods concerned.
+    pub(crate) fn reports_named(&self, step: &Step, named: Seq, originals: &[Original]) -> Vec<FiledReport> {
+        let files = self.files_with_record(step, named, originals);
+        let reports = files.iter().filter_map(|file| {
+            let selection = self.select(file, named, originals)?;
+            let mut report = file.content.reports[selection.position].clone();
+            report.goods.retain(|line| selection.rows.contains(&row_of(line)));
+            Some(report)
+        });
+        reports.collect()
+    }
+
+    fn select(&self, file: &OpenFile, named: Seq, found: &[Original]) -> Option<Selection> {
+        let reports = &file.content.reports;
+        let found = set_of(found.iter().map(|it| it.seq));
+        let is_found = |original: &Original| found.contains(&original.seq);
+        if let Some(position) = reports.iter().position(|report| report.booked.iter().any(is_found)) {
+            let report = &reports[position];
+            // A request's response or order event stands for all of it, also for the units that its order did not take.
+            let names_all = !found.contains(&named) || report.first_booked.contains(&(named, None));
+            let is_taken = |original: &Original| is_found(original) || (names_all && report.part.is_some());
+            let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_taken);
+            let is_whole = rest.is_empty() && names_all;
+            let touched = set_of(originals.iter().map(|it| self.current_row(&it.row)));
+            let staying = set_of(rest.iter().map(|it| self.current_row(&it.row)));
+            // A share without a movement is that of an immediate order.
+            let is_prepaid = |row: &RowKey| {
+                report.booked.iter().all(|it| it.document.is_none())
+                    && report.shares.get(row).is_some_and(|it| it.covered > 0)
+            };
+            let ends = |row: &RowKey| {
+                (is_whole || touched.contains(row)) && !staying.contains(row) && !is_prepaid(row)
+            };
+            return Some(Selection {
+                position,
+                originals,
+                rows: report.goods.iter().map(row_of).filter(ends).collect(),
+            });
+        }
+        // The report has been booked again since, or has never booked anything.
+        let is_named = |seq: &Seq| *seq == named || found.contains(seq);
+        let position =
+            reports.iter().position(|report| report.first_booked.iter().any(|(seq, _)| is_named(seq)))?;
+        let report = &reports[position];
+        let items = set_of(
+            report
+                .first_booked
+                .iter()
+                .filter(|(seq, _)| is_named(seq))
+                .map(|(_, item)| item.as_ref().map(|item| self.final_id(item))),
+        );
+        let is_selected =
+            |row: &RowKey| items.contains(&None) || items.contains(&Some(self.final_id(&row.item)));
+        let rows = Vec::from_iter(report.goods.iter().map(row_of).filter(is_selected));
+        let originals = report.booked.iter().filter(|it| is_selected(&it.row)).cloned().collect();
+        (!rows.is_empty()).then_some(Selection { position, originals, rows })
+    }
+
+    /// Reverses what a record stands for if that is a filed report, or else returns `None`.
+    pub(crate) fn reverse_filed(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        request: &Reverse,
+        found: &[Original],
+    ) -> Option<Decision> {
+        let files = self.files_with_record(step, request.seq, found);
+        if let Some(earlier) =
+            files.iter().flat_map(|it| &it.content.retractions).find(|it| it.named == request.seq)
+        {
+            let row = earlier.row.as_ref().map(|row| self.current_row(row));
+            let row = row.and_then(|row| self.find_row(&row.store, &row.item));
+            let row = row.filter(|_| earlier.content == hash_of(&request.reason));
+            return Some(
+                row.map(|row| Success::unchanged(OutcomeRef::Row(row), earlier.last))
+                    .ok_or(Refusal::AlreadyReversed),
+            );
+        }
+        let selected =
+            files.into_iter().filter_map(|file| Some((self.select(&file, request.seq, found)?, file)));
+        let selected = Vec::from_iter(selected);
+        (!selected.is_empty()).then(|| self.reverse_selected(step, by, request, found, selected))
+    }
+
+    fn reverse_selected(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        request: &Reverse,
+        found: &[Original],
+        mut selected: Vec<(Selection, OpenFile)>,
+    ) -> Decision {
+        let mut shown = None;
+        for (selection, file) in &selected {
+            self.check_retractable(step, file, selection)?;
+            let rows = selection.rows.iter().chain(selection.originals.iter().map(|it| &it.row));
+            let rows = rows.map(|row| self.current_row(row));
+            shown = rows.filter_map(|row| self.find_row(&row.store, &row.item)).next_back().or(shown);
+        }
+        let shown = shown.ok_or(irreversible(Irreversible::RowRemoved))?;
+        // The components of a kit may still wait for their deliveries.
+        let is_waiting = |original: &&Original| {
+            self.recent
+                .event_with(original.seq)
+                .is_some_and(|(_, it)| it.standing().any(|it| it.seq == original.seq))
+        };
+        let waiting = Vec::from_iter(found.iter().filter(is_waiting).cloned());
+        let planned = self.plan_reversals(step, &waiting, OnReturned::Refuse)?;
+        let content = hash_of(&request.reason);
+        let before = self.clock.last_seq;
+        self.book_reversals(step, by, &planned, None, content);
+        self.drop_reversed(step, &waiting);
+        let mut last = Seq(0);
+        for (selection, file) in &mut selected {
+            let picks = self.suspend_picks(file.document, file.content.reports.len() > 1);
+            self.retract(step, by, file, selection, content);
+            if self.clock.last_seq > before {
+                last = self.clock.last_seq;
+            }
+            let known = &mut file.content.reports[selection.position].first_booked;
+            known.retain(|(seq, _)| *seq != request.seq && found.iter().all(|it| it.seq != *seq));
+            self.reconcile(step, file);
+            self.resume_picks(step, picks);
+        }
+        let at_ms = selected[0].1.content.reports[selected[0].0.position].occurred_at_ms;
+        for (_, file) in &mut selected {
+            file.content.retractions.push(Retraction {
+                named: request.seq,
+                content,
+                last,
+                row: Some(self.row_key(shown)),
+            });
+        }
+        self.close_after_retraction(step, selected.into_iter().map(|(_, file)| file).collect(), at_ms);
+        Ok(Success { last: Some(last), ..Success::applied(OutcomeRef::Row(shown)) })
+    }
+
+    /// Without the report at `at_ms`, another receipt may belong to another delivery.
+    fn close_after_retraction(&mut self, step: &mut Step, files: Vec<OpenFile>, at_ms: i64) {
+        let documents = Vec::from_iter(files.iter().map(|file| file.document));
+        for file in files {
+            self.close_file(step, file);
+        }
+        for document in documents {
+            if let DocumentSlot::Transfer(ix) = document {
+                self.review_deliveries_at(step, ix, at_ms);
+            }
+        }
+    }
+
+    fn check_retractable(&self, step: &Step, file: &OpenFile, selection: &Selection) -> Result<(), Refusal> {
+        let report = &file.content.reports[selection.position];
+        if let DocumentSlot::Order(ix) = file.document
+            && report.act == Act::HandOver
+            && !self.orders.get(ix).is_deferred()
+            && selection.rows.iter().any(|row| report.shares.get(row).is_some_and(|share| share.covered > 0))
+        {
+            return Err(irreversible(Irreversible::SoldAtPayment));
+        }
+        reversible_groups(report.act, &selection.originals)
+            .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Refuse).map(drop))
+    }
+
+    fn retract(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        file: &mut OpenFile,
+        selection: &Selection,
+        content: u64,
+    ) {
+        let report = &mut file.content.reports[selection.position];
+        for originals in reversible_groups(report.act, &selection.originals) {
+            if let Some(planned) = self.plan_checked_reversals(step, originals) {
+                self.book_reversals(step, by, &planned, None, content);
+            }
+        }
+        let reversed = set_of(selection.originals.iter().map(|it| it.seq));
+        report.booked.retain(|it| !reversed.contains(&it.seq));
+        let mut goods = self.units_in(&report.goods);
+        for original in &selection.originals {
+            let row = self.current_row(&original.row);
+            let qty = goods.take(&row, original.delta.unsigned_abs());
+            if let Some(share) = report.shares.get_mut(&row) {
+                share.units = share.units.saturating_sub(qty);
+                share.covered =
+                    share.covered.saturating_sub(original.document.map_or(0, |_| qty)).min(share.units);
+            }
+        }
+        for row in &selection.rows {
+            goods.take(row, u64::MAX);
+        }
+        report.shares.retain(|row, share| share.units > 0 && goods.of(row) > 0);
+        report.goods =
+            report.goods.iter().map(row_of).filter_map(|row| line_of(&row, goods.of(&row))).collect();
+        if let (DocumentSlot::Order(ix), Some((_, content))) = (file.document, &mut report.part) {
+            *content = REVERSED_CONTENT;
+            self.keep_request_id(ix, report);
+        }
+    }
+}

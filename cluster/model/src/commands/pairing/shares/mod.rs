@@ -1,0 +1,75 @@
+//! The pure part of pairing: from a document's reports to the share that each of them books. It reads and changes no state. Whatever it
+//! needs to know about the document is an argument.
+//!
+//! [`hand_overs`], [`returns`] and [`receipts`] prepare one [`mod@tally`] for each row, and [`shares_of`] turns those into shares.
+
+pub(super) mod hand_overs;
+pub(super) mod receipts;
+pub(super) mod returns;
+pub(super) mod tally;
+pub mod units;
+
+use self::tally::Tallies;
+use self::units::Units;
+use crate::tables::reports::{Act, FiledReport, Shares};
+use crate::{ItemId, RowKey};
+
+/// Gives the id that an item has once every merge has finished.
+pub type FinalId<'a> = &'a dyn Fn(&ItemId) -> ItemId;
+
+/// By report, the shares that `tallies` give it. `cover` says how many of some units the document takes.
+pub fn shares_of(
+    reports: &[FiledReport],
+    tallies: &Tallies,
+    cover: &mut dyn FnMut(&RowKey, u64) -> u64,
+) -> Vec<Shares> {
+    let mut allotments = Vec::new();
+    for (row, tally) in tallies {
+        allotments.extend(tally.allotments.iter().filter(|it| it.units > 0).map(|it| (row, it)));
+    }
+    allotments.sort_by_key(|(_, it)| (it.claim.at_ms, it.claim.report));
+    let mut shares = vec![Shares::new(); reports.len()];
+    for (row, allotment) in allotments {
+        let share = shares[allotment.claim.report].entry(row.clone()).or_default();
+        share.units += allotment.units;
+        share.covered += cover(row, allotment.units - allotment.exchanged);
+        debug_assert!(share.covered <= share.units, "a document covers at most the share");
+    }
+    shares
+}
+
+/// The positions of the reports whose shares change. One that cannot be reversed any more, for example because its row has been
+/// removed, keeps its units, and the others get that many fewer.
+pub fn changed_shares(
+    reports: &[FiledReport],
+    act: Act,
+    wanted: &mut [Shares],
+    is_reversible: &dyn Fn(&FiledReport) -> bool,
+) -> Vec<usize> {
+    let mut changed = Vec::new();
+    let mut kept = Units::default();
+    for (position, report) in reports.iter().enumerate() {
+        if report.act != act || report.shares == wanted[position] {
+            continue;
+        }
+        if is_reversible(report) {
+            changed.push(position);
+            continue;
+        }
+        for (row, share) in &report.shares {
+            kept.add(row, share.units.saturating_sub(wanted[position].get(row).map_or(0, |it| it.units)));
+        }
+    }
+    changed.retain(|&position| {
+        wanted[position].retain(|row, share| {
+            share.units -= kept.take(row, share.units);
+            share.covered = share.covered.min(share.units);
+            share.units > 0
+        });
+        wanted[position] != reports[position].shares
+    });
+    changed
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,85 @@
+//! Tallies the receipts of a delivery, and divides a receipt among the deliveries that share its reference.
+
+use super::tally::{DocumentLine, Tallies, claims_of, tally};
+use crate::RowKey;
+use crate::tables::arrivals::SAME_ARRIVAL_MS;
+use crate::tables::reports::{Act, FiledReport, Totals};
+
+/// The state of a transfer or an expected delivery that a tally reads.
+pub struct DeliveryLine {
+    pub destination: RowKey,
+    pub expected: u64,
+    /// The received units for which it has no report.
+    pub unfiled: u64,
+    pub is_blocked: bool,
+}
+
+pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Tallies {
+    let mut tallies = Tallies::new();
+    for (row, mut claims) in claims_of(reports, |_| true) {
+        let mut line = DocumentLine { act: Act::Receipt, ..DocumentLine::default() };
+        if row == delivery.destination {
+            line.qty = delivery.expected;
+            line.unfiled = delivery.unfiled;
+        }
+        // Booking blocked goods again would block them again, although they may have been written off since.
+        if delivery.is_blocked {
+            let mut latest_ms = i64::MIN;
+            for claim in &mut claims {
+                latest_ms = latest_ms.max(claim.at_ms);
+                claim.at_ms = latest_ms;
+            }
+        }
+        tallies.insert(row, tally(line, claims));
+    }
+    tallies
+}
+
+/// The units of a receipt that one of several deliveries can take.
+pub struct Vacancy {
+    pub expected: u64,
+    pub booked: u64,
+    pub totals: Totals,
+    /// The time of its latest report.
+    pub latest_ms: Option<i64>,
+}
+
+/// By delivery, its part of a receipt. The units are first those that others have just reported, then those of open deliveries, and
+/// then those that others reported long ago, each oldest first. An excess goes to the last delivery that got any, or stays at `home`.
+pub fn divide(
+    receipt: &FiledReport,
+    total: u64,
+    home: usize,
+    vacancies: &mut [Vacancy],
+    is_eligible: &dyn Fn(usize) -> bool,
+) -> Vec<u64> {
+    let is_near =
+        |it: &Vacancy| it.latest_ms.is_some_and(|at| at.abs_diff(receipt.occurred_at_ms) <= SAME_ARRIVAL_MS);
+    let limits: [&dyn Fn(&Vacancy) -> u64; 3] = [
+        &|it| if is_near(it) { it.booked } else { 0 },
+        &|it| if it.booked < it.expected { it.expected } else { 0 },
+        &|it| it.booked,
+    ];
+    let mut parts = vec![0; vacancies.len()];
+    let mut qty = total;
+    let mut last = home;
+    for limit_of in limits {
+        for (position, vacancy) in
+            vacancies.iter_mut().enumerate().filter(|(position, _)| is_eligible(*position))
+        {
+            let reported = vacancy.totals[receipt.source()];
+            let units = limit_of(vacancy).saturating_sub(reported).min(qty);
+            if units > 0 {
+                vacancy.totals[receipt.source()] += units;
+                vacancy.booked = vacancy.booked.max(reported + units);
+                vacancy.latest_ms = vacancy.latest_ms.max(Some(receipt.occurred_at_ms));
+                parts[position] += units;
+                qty -= units;
+                last = position;
+            }
+        }
+    }
+    parts[last] += qty;
+    debug_assert_eq!(parts.iter().sum::<u64>(), total, "the parts of a receipt add up to it");
+    parts
+}

@@ -1,0 +1,153 @@
+//! Stores a file together with each reporter's totals, which the document shows. A phone needs them to tell the goods that others have
+//! reported from further ones.
+
+use super::file::{DocumentSlot, OpenFile};
+use super::shares::units::{Units, row_of};
+use crate::collections::btree::set_of;
+use crate::commands::events::documents::unused_id;
+use crate::commands::{Attribution, Step};
+use crate::tables::reports::{Act, ROW_RECEIPTS};
+use crate::tables::{OrderSlot, TransferSlot};
+use crate::types::stores::reporter::PackedReports;
+use crate::{
+    Cause, FulfillmentId, Inventory, MAX_TOTAL, MovementKind, OrderEventDetail, OrderEventKind, OrderPart,
+    Record, Reported, Reporter,
+};
+
+impl OpenFile {
+    /// The totals with which a report that names its reporter is paired. It is added to any others.
+    fn pairable_totals(&self, act: Act) -> Vec<Reported> {
+        let mut totals = Vec::new();
+        let mut added = Units::default();
+        for reporter in [Reporter::System, Reporter::Staff, Reporter::Till] {
+            let is_sale = reporter == Reporter::Till && act == Act::HandOver;
+            let own =
+                self.content.reports.iter().filter(|it| it.source() == reporter as usize && it.act == act);
+            let unstated =
+                set_of(own.filter(|it| !it.is_stated && !is_sale).flat_map(|it| &it.goods).map(row_of));
+            for (row, total) in self.reported_by(reporter, act).iter() {
+                // A till's sales pair with the sum of the others, of which these units are a part already.
+                let qty = if is_sale { total.saturating_sub(added.of(row)) } else { total };
+                if unstated.contains(row) {
+                    added.add(row, qty);
+                } else if qty > 0 {
+                    totals.push(Reported { row: row.clone(), reporter, qty: qty.min(MAX_TOTAL) });
+                }
+            }
+        }
+        totals
+    }
+
+    /// By row, the units that only others have reported, and with which the next report of `reporter` is paired.
+    pub(super) fn reported_by_others(&self, reporter: Reporter, act: Act) -> Units {
+        let mut largest = self.reported_from(ROW_RECEIPTS, act);
+        let mut own = Units::default();
+        for total in self.pairable_totals(act) {
+            if total.reporter == reporter {
+                own.add(&total.row, total.qty);
+            }
+            largest.add(&total.row, total.qty.saturating_sub(largest.of(&total.row)));
+        }
+        largest.less(&own)
+    }
+}
+
+impl Inventory {
+    /// If the totals of an open document change and nothing else does, an empty record tells the feed.
+    pub(super) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
+        match file.document {
+            DocumentSlot::Order(ix) => {
+                if let Some(packed) = self.pack_if_changed(self.orders.get(ix), &file.content) {
+                    self.store_order_file(step, ix, file, packed);
+                }
+            }
+            DocumentSlot::Transfer(ix) => {
+                let packed = PackedReports::of(&file.content);
+                if packed != self.transfers.get(ix).tagged.reports {
+                    self.store_transfer_file(step, ix, file, packed);
+                }
+            }
+        }
+    }
+
+    fn store_order_file(&mut self, step: &mut Step, ix: OrderSlot, file: &OpenFile, packed: PackedReports) {
+        let mut reported = file.pairable_totals(Act::HandOver);
+        if !reported.is_empty() {
+            let ordered = self.order_units(ix, |line| line.granted);
+            reported.retain(|total| ordered.of(&total.row) > 0);
+        }
+        let order = self.orders.get(ix);
+        let is_announced = reported == order.tagged.rare.reported
+            || records_since(step, file)
+                .any(|it| matches!(it, Record::Order(event) if event.order == order.id));
+        self.change_order_tags(ix, |tags| {
+            tags.reports = packed;
+            if tags.rare.reported != reported {
+                tags.rare.reported = reported;
+            }
+        });
+        let order = self.orders.get(ix);
+        if is_announced {
+            return;
+        }
+        if !order.awaits_fulfillment() {
+            return self.raise_version(ix);
+        }
+        let incoming =
+            file.incoming.and_then(|incoming| file.content.reports.iter().rfind(|it| it.id == incoming.id));
+        let id = unused_id(incoming.and_then(|it| it.event.as_ref()), FulfillmentId::new, |id| {
+            order.fulfillments().iter().any(|part| part.id == *id)
+        });
+        let (kind, by) = match incoming {
+            Some(report) => (OrderEventKind::Fulfilled, report.by()),
+            None => (OrderEventKind::Reversed, Attribution::default()),
+        };
+        let detail = OrderEventDetail { part: OrderPart::Fulfillment(id), lines: Vec::new() };
+        self.emit_part_event(step, by, ix, kind, detail, None);
+    }
+
+    fn store_transfer_file(
+        &mut self,
+        step: &mut Step,
+        ix: TransferSlot,
+        file: &OpenFile,
+        packed: PackedReports,
+    ) {
+        let transfer = self.transfers.get(ix);
+        let destination = self.row_key(transfer.to);
+        let mut reported = file.pairable_totals(Act::Receipt);
+        reported.retain(|total| total.row == destination);
+        // Released clients know three reporters, so receipts on the row's route show as the system's.
+        let qty = file.reported_from(ROW_RECEIPTS, Act::Receipt).of(&destination).min(MAX_TOTAL);
+        match reported.iter_mut().find(|total| total.reporter == Reporter::System) {
+            Some(total) => total.qty = total.qty.max(qty),
+            None if qty > 0 => {
+                reported.insert(0, Reported { row: destination, reporter: Reporter::System, qty });
+            }
+            None => {}
+        }
+        let cause = Cause::Transfer { transfer: transfer.id };
+        let is_announced = reported == transfer.tagged.reported
+            || records_since(step, file).filter_map(Record::movement).any(|it| it.cause == cause);
+        if !is_announced && transfer.in_transit() > 0 {
+            self.announce_report(step, Attribution::default(), ix);
+        }
+        self.change_transfer(ix, |transfer| {
+            transfer.tagged.reports = packed;
+            transfer.tagged.reported = reported;
+        });
+    }
+
+    /// Writes a record on a transfer that changes no balance.
+    pub(super) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
+        let transfer = self.transfers.get(ix);
+        self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, 0);
+        self.annotate_incoming(step, ix);
+        let last = self.clock.last_seq;
+        self.change_transfer(ix, |transfer| transfer.last_seq = last.0);
+    }
+}
+
+fn records_since<'a>(step: &'a Step, file: &'a OpenFile) -> impl Iterator<Item = &'a Record> {
+    step.records.iter().rev().take_while(|record| record.seq() > file.opened_at)
+}

@@ -1,0 +1,375 @@
+//! Sales, receipts and counts. A balance depends on when facts occurred
+//! and not on their arrival order:
+//!
+//! > on hand = what the latest count saw + every change that occurred after that count
+//!
+//! `state::count_lookup` is the leader's part of a late count.
+
+use super::stock::out_of_range;
+use crate::commands::booking::live_row::LiveRow;
+use crate::commands::op::lines::{merge, part_of};
+use crate::commands::pairing::notices::notify_of_unknown_order;
+use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::tables::recent::events::EventKind;
+use crate::tables::timeline::BeyondWindow;
+use crate::tables::{RowSlot, Undo, signed};
+use crate::types::stores::fact::FactRef;
+use crate::{
+    Cause, Conflict, CountLookup, CountTime, FactCause, FactKind, Inventory, Line, MAX_TOTAL, MovementKind,
+    Outcome, PastCount, Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, UtcMillis,
+};
+
+/// Where a stock count falls in time, relative to its row's other counts and stock changes.
+pub enum Placement {
+    /// The stock count is treated as taken now, after every stock change recorded so far.
+    Now,
+    /// The count is the row's latest. `changed_after` is the net stock change that occurred after it.
+    Latest { time: CountTime, changed_after: i128 },
+    /// The row already has a stock count that was taken later than this one.
+    Superseded,
+}
+
+impl Inventory {
+    /// With `may_match`, a receipt settles the delivery that its reference names.
+    pub(crate) fn report_fact(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        may_match: bool,
+    ) -> Decision {
+        let name @ RowName { store, item } = RowName { store: fact.store, item: fact.item };
+        let (qty, receipt) = match fact.kind {
+            FactKind::Sale(qty) => (qty, None),
+            FactKind::Receipt(qty, kind) => (qty, Some(kind)),
+            FactKind::Count { counted, as_of_seq } => {
+                return self.report_count(step, by, fact, counted, as_of_seq);
+            }
+        };
+        let may_match = may_match
+            && self.rules().pending_matches
+            && receipt == Some(ReceiptKind::Delivery)
+            && fact.reference.is_some();
+        let may_ring_up = receipt != Some(ReceiptKind::Delivery)
+            && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
+        let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
+        let is_plain = !is_kit && !self.catalog.tags(item).untracked;
+        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
+            self.book_change(step, by, ix, fact, qty, receipt)?;
+            return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+        }
+        let report = self.report_of_fact(by, fact, false)?;
+        if report.goods.is_empty() {
+            return Ok(self.success_on(name));
+        }
+        let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
+        let merged = merge(&lines)?;
+        let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
+        for Line { item, qty, .. } in &lines {
+            match self.find_row(store, item) {
+                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
+                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
+                None if self.fact_creates_row(store, item) => {}
+                None => missing.push(RowName { store, item }.key()),
+            }
+        }
+        if !missing.is_empty() {
+            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
+        }
+        let before = self.clock.last_seq;
+        let mut last = None;
+        if may_match
+            || !matches!(
+                report.what,
+                EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_)
+            )
+        {
+            let result = self.book_new_report(step, report.clone())?;
+            last = result.last;
+            if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
+                notify_of_unknown_order(step, &report, order);
+            }
+        } else {
+            self.review_plain_sale(step, &report);
+            for Line { item, qty, .. } in &lines {
+                let ix = self.row_or_create(step, by, RowName { store, item });
+                self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
+            }
+        }
+        if lines.len() > 1
+            && last.is_none_or(|last| last == self.clock.last_seq)
+            && self.clock.last_seq > before
+        {
+            self.tag_last(step, |tagged| tagged.ends_kit = true);
+        }
+        Ok(Success { last, ..self.success_on(name) })
+    }
+
+    fn report_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+    ) -> Decision {
+        let store = fact.store;
+        let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
+        let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
+        if let Some(CountLookup::Past(past)) = fact.lookup
+            && self.added_after(store, &item, Some(past.time)).is_some()
+        {
+            return Err(crate::MergeRefusal::EarlierCount(item).into());
+        }
+        let (item, named) = (&self.stocked_as(store, &item), RowName { store, item: fact.item });
+        if self.catalog.tags(item).untracked {
+            return Ok(self.success_on(named));
+        }
+        if item != fact.item {
+            // The code may have moved to another item since the leader looked the count up.
+            self.check_lookup_row(store, item, fact.lookup.copied())?;
+        }
+        let name = RowName { store, item };
+        let (ix, lookup) = match self.known_row(name) {
+            Ok(ix) => (ix, fact.lookup.copied()),
+            Err(unknown) if !self.fact_creates_row(store, item) => return Err(unknown),
+            Err(_) if counted.max(by.deficit) > MAX_TOTAL => return Err(out_of_range(name.key())),
+            Err(_) => {
+                let past = self.past_count(fact, as_of_seq)?;
+                let ix = self.create_row(step, by, name, 0);
+                // A new row has no history, so nothing can refuse the count from here on.
+                let (row_number, read_at) =
+                    (Some(self.rows.get(ix.slot()).number.get()), self.clock.last_seq);
+                let past = past.map(|past| PastCount {
+                    row_number,
+                    read_at,
+                    history: RowHistory::SeenByCount(0),
+                    ..past
+                });
+                (ix, Some(past.map_or(CountLookup::OnArrival, CountLookup::Past)))
+            }
+        };
+        self.book_count(step, by, ix, &FactRef { lookup: lookup.as_ref(), ..*fact }, counted, as_of_seq)?;
+        Ok(self.success_on(named))
+    }
+
+    /// The result of a fact, with the row that it has named or what stands in for that.
+    fn success_on(&self, name: RowName<'_>) -> Success {
+        let row = self.find_row(name.store, name.item);
+        Success::applied(
+            row.map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
+        )
+    }
+
+    /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
+    /// correcting movement cancels it.
+    fn book_change(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<(), Refusal> {
+        let (is_counted, occurred_at) =
+            (self.check_change(ix.slot(), fact, qty, receipt_kind)?, self.stated_time(fact));
+        let qty = qty.get();
+        let (kind, delta) = match receipt_kind {
+            None => (MovementKind::Sold, -signed(qty)),
+            Some(_) => (MovementKind::Received, signed(qty)),
+        };
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
+        let before = self.rows.get(ix.slot()).on_hand();
+        self.book(step, by, ix, (kind, signed(qty), cause));
+        if let Some(time) = occurred_at {
+            self.note_change(ix.slot(), self.clock.last_seq, time, delta);
+        }
+        if let Some(time) = occurred_at.filter(|_| is_counted) {
+            self.cancel_counted(step, by, ix, delta, time);
+        }
+        debug_assert_eq!(
+            self.rows.get(ix.slot()).on_hand() - before,
+            if is_counted { 0 } else { delta },
+            "a change moves on hand unless the latest count includes it"
+        );
+        Ok(())
+    }
+
+    /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
+    fn check_change(
+        &self,
+        ix: RowSlot,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<bool, Refusal> {
+        let (row, qty) = (self.rows.get(ix), qty.get());
+        let (delta, total) = match receipt_kind {
+            None => (-signed(qty), row.sold.get() + qty),
+            Some(_) => (signed(qty), row.received.get() + qty),
+        };
+        self.check_overflow(ix, delta, total)?;
+        let is_counted = self.stated_time(fact).is_some_and(|time| {
+            self.latest_count_of(ix, fact.item).is_some_and(|count| time <= count.utc(self.clock.utc()))
+        });
+        #[cfg(feature = "planted-bugs")]
+        let is_counted = is_counted
+            && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
+        if is_counted {
+            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
+        }
+        Ok(is_counted)
+    }
+
+    pub(crate) fn book_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        fact: &FactRef<'_>,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+    ) -> Result<(), Refusal> {
+        let mut stated_time = None;
+        let (placement, occurred_at) = match self.past_count(fact, as_of_seq)? {
+            None => (Placement::Now, None),
+            Some(past) => {
+                let occurred_at = if let CountTime::Seen { at, .. } = past.time {
+                    Some(at)
+                } else {
+                    fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)))
+                };
+                let time = match past.time {
+                    CountTime::Stated(at) if self.rules().counts_keep_position => CountTime::Placed {
+                        at,
+                        through: as_of_seq.unwrap_or(past.read_at),
+                        is_named: as_of_seq.is_some(),
+                    },
+                    time => time,
+                };
+                stated_time = Some(time);
+                (self.place_count(ix.slot(), &PastCount { time, ..past })?, occurred_at)
+            }
+        };
+        let row = self.rows.get(ix.slot());
+        let difference = i128::from(counted) - i128::from(by.deficit) - i128::from(row.on_hand());
+        let correction = match placement {
+            Placement::Now => difference,
+            Placement::Latest { changed_after, .. } => difference + changed_after,
+            Placement::Superseded => 0,
+        };
+        let correction = i64::try_from(correction).ok().filter(|_| counted.max(by.deficit) <= MAX_TOTAL);
+        let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
+        self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        let clock = self.clock.utc();
+        self.materialise_for_late_count(step, ix, stated_time.map_or(clock.0, |time| time.utc(clock)));
+        let time = match placement {
+            Placement::Now => Some(CountTime::Committed {
+                seq: self.clock.last_seq.next(),
+                at: self.clock.now,
+                at_utc: clock.0,
+            }),
+            Placement::Latest { time, .. } => Some(time),
+            Placement::Superseded => None,
+        };
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
+        self.book(step, by, ix, (MovementKind::Counted, correction, cause));
+        debug_assert!(
+            !matches!(placement, Placement::Now)
+                || self.rows.get(ix.slot()).on_hand() == signed(counted) - signed(by.deficit),
+            "a count that is taken now states on hand"
+        );
+        let is_superseded = time.is_none();
+        self.tag_last(step, |tagged| {
+            tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded });
+            tagged.deficit = by.deficit;
+        });
+        self.set_latest_count(ix.slot(), time.or(self.timeline.of_row(ix.slot()).latest_count));
+        Ok(())
+    }
+
+    /// What the leader has looked up for a count, or `None` if the count takes effect on arrival.
+    fn past_count(&self, fact: &FactRef<'_>, as_of_seq: Option<Seq>) -> Result<Option<PastCount>, Refusal> {
+        match fact.lookup.copied() {
+            _ if as_of_seq.is_none() && fact.occurred_at.is_none() => Ok(None),
+            // The leader prepared the command just before the model version was raised.
+            None => Err(Refusal::StaleLookup),
+            Some(CountLookup::OnArrival) => Ok(None),
+            Some(CountLookup::SeqAhead) => Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            Some(CountLookup::OutOfReach { oldest }) => Err(Refusal::CursorCompacted { oldest }),
+            Some(CountLookup::Past(past)) => Ok(Some(past)),
+        }
+    }
+
+    /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
+    /// ledger before proposing the count, with the movements that were committed after that read.
+    pub(crate) fn place_count(&self, ix: RowSlot, past: &PastCount) -> Result<Placement, Refusal> {
+        let (row, clock) = (self.rows.get(ix), self.clock.utc());
+        let history = match past.time {
+            _ if past.row_number == Some(row.number.get()) => past.history,
+            // The row was created after the look-up, so all its movements are newer than the look-up.
+            CountTime::Stated(_) | CountTime::Placed { .. } | CountTime::Seen { .. } => {
+                RowHistory::SeenByCount(0)
+            }
+            CountTime::Committed { .. } => RowHistory::CreatedLater,
+        };
+        let latest = self.latest_count(ix);
+        let seen = match history {
+            RowHistory::CreatedLater => {
+                return Err(Refusal::UnknownItem { rows: vec![self.row_key(ix)], omitted: 0 });
+            }
+            _ if latest.is_some_and(|latest| past.time.is_before(latest, clock)) => {
+                return Ok(Placement::Superseded);
+            }
+            RowHistory::Skipped => return Err(Refusal::StaleLookup),
+            RowHistory::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            RowHistory::SeenByCount(seen) => i128::from(seen),
+        };
+        let seen_since = if Seq(row.last_seq) <= past.read_at {
+            0
+        } else {
+            let since = self.timeline.stated_since(ix, past.read_at, past.time.recorded_utc());
+            since.map_err(|BeyondWindow| Refusal::StaleLookup)?
+        };
+        let changed_after = i128::from(row.net_changes()) - seen - seen_since;
+        Ok(Placement::Latest { time: past.time, changed_after })
+    }
+
+    /// The time at which the store says that a sale or receipt occurred, or `None` if it gave no time or a future one.
+    fn stated_time(&self, fact: &FactRef<'_>) -> Option<UtcMillis> {
+        let (now, _) = self.clock.utc();
+        fact.occurred_at.filter(|time| *time <= now)
+    }
+
+    fn cause_of_fact(
+        &self,
+        ix: RowSlot,
+        fact: &FactRef<'_>,
+        occurred_at: Option<UtcMillis>,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Cause {
+        let event = fact.event.map(|event| event.id.clone());
+        if occurred_at.is_none() && receipt_kind.is_none() {
+            return event.map_or(Cause::Row, |event| Cause::Event { event });
+        }
+        let newest_before = occurred_at.and_then(|_| self.timeline.of_row(ix).newest_stated);
+        Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
+    }
+
+    /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
+    pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
+        let time = time.map(|time| self.not_in_future(time));
+        if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
+            let number = self.rows.get(ix).number.get();
+            let seq = self.clock.last_seq;
+            let owner = self.owner_of_row(ix);
+            self.recent_mut().idle_counts().set_for(owner, number, seq);
+        }
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        let row = (ix, self.row_names(ix));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, time);
+    }
+}

@@ -1,0 +1,141 @@
+//! Moves counts that a wrong clock has dated in the future back into the past. Until its time came, such a count would absorb every
+//! sale and supersede every recount. The ledger keeps the times that were stated.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::commands::Step;
+use crate::commands::booking::notices::{Notice, notice_cause};
+use crate::tables::RowSlot;
+use crate::tables::recent::Class;
+use crate::tables::recent::typed::RedatedCount;
+use crate::{CountTime, Inventory, ItemId, MAX_CLOCK_STEP_MS, Reason, RowKey, StoreId, UtcMillis, notice_id};
+
+/// The age that a count gets if the clock's error is unknown. A recount must come after it, even by a clock that is slightly behind.
+const ASSUMED_AGE_MS: i64 = 60_000;
+
+/// The most items that a store's notice lists, which keeps it within the size of a dead letter.
+const MAX_LISTED_ITEMS: usize = 200;
+
+const NOTICE_CODE: &str = "count_in_future";
+
+impl Inventory {
+    #[inline]
+    pub(crate) fn follow_clock_step(&mut self, old_offset_ms: i64) {
+        let step_ms = self.clock.utc().1.saturating_sub(old_offset_ms);
+        if step_ms.saturating_abs() <= MAX_CLOCK_STEP_MS || !self.rules().clock_corrections {
+            return;
+        }
+        if step_ms < 0 {
+            self.move_counts_back(step_ms);
+        } else {
+            self.restore_moved_counts(step_ms);
+        }
+    }
+
+    /// Moves the counts that are now in the future along with the clock. That reads every counted row once.
+    #[cold]
+    fn move_counts_back(&mut self, step_ms: i64) {
+        self.forget_agreements_after(UtcMillis(self.clock.utc().0.0.saturating_add(MAX_CLOCK_STEP_MS)));
+        let earlier = self.standing_moves();
+        for (position, (ix, count)) in (0..).zip(self.future_counts()) {
+            let moved = self.redated(count, UtcMillis(count.recorded_utc().0.saturating_add(step_ms)));
+            self.replace_latest_count(ix, moved);
+            if position < Class::Redated.limit() {
+                let original = earlier.get(&ix).map_or(count, |&(original, _)| original);
+                let record = RedatedCount { row: ix, original: Some(original), moved: Some(moved) };
+                self.recent_mut().redated().set(ix, record);
+            }
+        }
+    }
+
+    /// If the clock returns to where it was, then the step back was the mistake, and the counts had their right times.
+    #[cold]
+    fn restore_moved_counts(&mut self, step_ms: i64) {
+        for (ix, (original, moved)) in self.standing_moves() {
+            let moved_ms = original.recorded_utc().0.saturating_sub(moved.recorded_utc().0);
+            if step_ms >= moved_ms.saturating_sub(MAX_CLOCK_STEP_MS) && !self.is_in_future(original) {
+                self.replace_latest_count(ix, original);
+                self.recent_mut().redated().remove(ix);
+            }
+        }
+    }
+
+    /// The original and the moved count of each row that has not been counted since.
+    fn standing_moves(&self) -> BTreeMap<RowSlot, (CountTime, CountTime)> {
+        let standing = self.recent.redated_counts().filter(|&(at, count)| {
+            !self.is_past_window(at, self.config.event_window_ms)
+                && self.timeline.of_row(count.row).latest_count == count.moved
+        });
+        standing.filter_map(|(_, count)| Some((count.row, count.original.zip(count.moved)?))).collect()
+    }
+
+    /// Repairs what earlier model versions have left. Balances may be wrong already, so each store is asked to count again.
+    pub(crate) fn repair_future_counts(&mut self, step: &mut Step) {
+        let assumed = UtcMillis(self.clock.utc().0.0.saturating_sub(ASSUMED_AGE_MS));
+        let mut doubtful: BTreeMap<StoreId, BTreeSet<ItemId>> = BTreeMap::new();
+        for (ix, times) in self.timeline.rows() {
+            let Some(count) = times.latest_count else { continue };
+            let has_absorbed = self.is_in_future(count) && !matches!(count, CountTime::Committed { .. });
+            // A count takes a sale that is dated in the future for a later one, and subtracts it again.
+            if has_absorbed || times.newest_stated.is_some_and(|time| self.is_ahead(time)) {
+                let RowKey { store, item } = self.row_key(ix);
+                doubtful.entry(store).or_default().insert(item);
+            }
+        }
+        for (ix, count) in self.future_counts() {
+            self.replace_latest_count(ix, self.redated(count, assumed));
+        }
+        step.notices.extend(doubtful.into_iter().map(|(store, items)| recount_notice(store, &items)));
+    }
+
+    /// A count that is about to become its row's latest, dated now if its own time is in the future.
+    pub(super) fn not_in_future(&self, count: CountTime) -> CountTime {
+        if self.rules().clock_corrections && self.is_in_future(count) {
+            self.redated(count, self.clock.utc().0)
+        } else {
+            count
+        }
+    }
+
+    fn is_in_future(&self, count: CountTime) -> bool {
+        self.is_ahead(count.recorded_utc())
+    }
+
+    fn is_ahead(&self, time: UtcMillis) -> bool {
+        time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
+    }
+
+    /// They are ordered by row, because the order of the timeline differs between members.
+    fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
+        let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
+        latest.filter(|&(_, count)| self.is_in_future(count)).collect()
+    }
+
+    pub(super) fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
+        let row = (ix, self.row_names(ix));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, count);
+    }
+
+    fn redated(&self, mut count: CountTime, estimate: UtcMillis) -> CountTime {
+        match &mut count {
+            // Cluster time was never wrong, so this needs no estimate.
+            CountTime::Committed { at, at_utc, .. } => *at_utc = at.to_utc(self.clock.utc().1),
+            CountTime::Stated(at) | CountTime::Placed { at, .. } | CountTime::Seen { at, .. } => {
+                *at = estimate;
+            }
+        }
+        count
+    }
+}
+
+fn recount_notice(store: StoreId, items: &BTreeSet<ItemId>) -> Notice {
+    // An id has no control characters.
+    let quoted = |item: &ItemId| format!("\"{}\"", item.as_str().replace('\\', "\\\\").replace('"', "\\\""));
+    let listed = Vec::from_iter(items.iter().take(MAX_LISTED_ITEMS).map(quoted)).join(",");
+    let body = format!(r#"{{"notice":"{NOTICE_CODE}","items":{},"itemIds":[{listed}]}}"#, items.len());
+    let reason = format!(
+        "{NOTICE_CODE}: a clock was ahead when these items were counted or sold, so their stock may be wrong; count them again"
+    );
+    let reason = Reason::new(reason).expect("the text is short enough");
+    Notice::raise(notice_id(NOTICE_CODE, store.as_str()), store, notice_cause(NOTICE_CODE), reason, body)
+}

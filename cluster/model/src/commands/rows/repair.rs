@@ -1,0 +1,166 @@
+//! Repairs what model version 7 could corrupt. `admin` calls it when the version is raised to 8.
+//!
+//! Under version 7, cancelling a transfer books its units onto the source row even if that row has been removed. Such *stranded*
+//! units are in no balance, their item's transfers do not add up, and the digest no longer matches the rows.
+
+use std::collections::BTreeMap;
+
+use crate::commands::booking::live_row::LiveRow;
+use crate::commands::{Attribution, RowName, Step};
+use crate::tables::transfers::unbalanced_items;
+use crate::tables::{Hold, HoldSlot, Row, RowSlot, Transfer, signed};
+use crate::{Cause, CountTime, HoldKind, Inventory, MovementKind, Reason, ReasonCode, RowKey, Seq};
+
+const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
+
+impl Inventory {
+    pub(crate) fn restore_stranded_units(&mut self, step: &mut Step, by: Attribution<'_>) {
+        let (rows, (transfers, sums)) = (self.rows.frozen(), self.transfers.frozen());
+        let stranded = unbalanced_items(&rows, &transfers, &sums);
+        if stranded.is_empty() {
+            return;
+        }
+        let reason = Reason::new(REASON).ok();
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
+        let (mut erased, mut holds) = (stranded.clone(), self.holds_on_items(&stranded));
+        for (ix, row) in RowSlot::all().zip(rows.iter()) {
+            let Some(units) = erased.get_mut(&row.item) else { continue };
+            let holds = holds.remove(&ix).unwrap_or_default();
+            if row.has_stranded_units() {
+                *units -= i128::from(row.on_hand());
+                self.recreate_row(step, by, ix, &holds);
+            } else if !holds.is_empty() {
+                let ix = self.kept_row(step, by, ix);
+                self.reserve_again(step, by, ix, holds.iter().map(|&(_, qty)| qty).sum());
+            }
+        }
+        for (item, units) in erased.into_iter().filter(|&(_, units)| units > 0) {
+            // The row was created again. A transfer has returned its units before that if the row's totals lack them.
+            // An opening stock has stated what is on the shelf, so it includes them.
+            let is_erased = |transfer: &&Transfer| {
+                let row = rows.get(transfer.from);
+                row.item == item
+                    && !row.has_stranded_units()
+                    && !transfer.is_delivery()
+                    && row.transferred_in.get() < transfer.returned
+            };
+            let mut returns =
+                Vec::from_iter(transfers.iter().flatten().filter(is_erased).map(|it| (it.from, it.returned)));
+            returns.sort_unstable();
+            if returns.iter().map(|&(_, qty)| i128::from(qty)).sum::<i128>() == units {
+                for (ix, qty) in returns.into_iter().filter(|&(ix, _)| rows.get(ix).opening.get() == 0) {
+                    let ix = self.kept_row(step, by, ix);
+                    self.add_unless_counted(step, by, ix, signed(qty));
+                }
+            }
+        }
+        for (item, units) in stranded {
+            self.change_sums(item, |sums| sums.net_out -= units);
+        }
+        let live = RowSlot::all()
+            .take(rows.len())
+            .filter(|&ix| !self.rows.get(ix).removed)
+            .map(|ix| self.row_digest(ix));
+        let extras = self.extras.iter().map(|(ix, extra)| extra.digest(self.row_names(ix)));
+        self.sums.stock = live.chain(extras).fold(0, u128::wrapping_add);
+    }
+
+    /// For each row of `items`, the slots of its holds with their units. The oldest is first, because slots differ between members.
+    fn holds_on_items(&self, items: &BTreeMap<u32, i128>) -> BTreeMap<RowSlot, Vec<(HoldSlot, u64)>> {
+        let mut on_row: BTreeMap<RowSlot, Vec<_>> = BTreeMap::new();
+        for (ix, hold) in (0..).zip(self.holds.frozen().iter()) {
+            for (row, qty) in hold.iter().flat_map(Hold::reserved_lines) {
+                if items.contains_key(&self.rows.get(row).item) {
+                    on_row.entry(row).or_default().push((HoldSlot::from(ix), qty));
+                }
+            }
+        }
+        on_row.values_mut().for_each(|holds| holds.sort_by_key(|&(ix, _)| self.holds.get(ix).made_seq));
+        on_row
+    }
+
+    /// Creates a removed row again, with its stranded units as the opening stock. Those that travelled blocked stay in their `blocks`.
+    fn recreate_row(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: RowSlot,
+        blocks: &[(HoldSlot, u64)],
+    ) {
+        for &(block, qty) in blocks {
+            let what = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
+            self.book_with(step, by, LiveRow::stranded(ix), what, |_, extra| {
+                extra.unreserve(HoldKind::Block, qty);
+            });
+            step.ignore_last_crossing();
+        }
+        let (RowKey { store, item }, units) =
+            (self.row_key(ix), self.rows.get(ix).on_hand().max(0).unsigned_abs());
+        self.create_row(step, by, RowName { store: &store, item: &item }, units);
+        for &(block, qty) in blocks {
+            self.block_on_row(step, by, self.holds.get(block).id, (ix, qty));
+        }
+    }
+
+    /// Gives a row that was created again the reserved units of the blocks that were stranded on it.
+    fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, held: u64) {
+        let missing = held.saturating_sub(self.rows.get(ix.slot()).reserved);
+        if missing > 0 {
+            // The blocks still count as blocked.
+            self.book_with(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |_, extra| {
+                extra.blocked -= missing;
+            });
+        }
+    }
+
+    /// Adds units to a row, unless a count has stated since what is on its shelf.
+    fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, units: i64) {
+        let row = self.rows.get(ix.slot());
+        let is_counted = self.timeline.of_row(ix.slot()).latest_count.is_some();
+        if !is_counted && self.check_overflow(ix.slot(), units, (row.adjusted + units).unsigned_abs()).is_ok()
+        {
+            self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row));
+        }
+    }
+
+    /// Moves the units on the rows that version 7 has given to kits to their components, and removes those rows. One with holds or
+    /// transfers stays for an operator, and facts pass it by.
+    pub(crate) fn dissolve_kit_rows(&mut self, step: &mut Step, by: Attribution<'_>) {
+        let reason = Reason::new("a kit has no stock of its own").ok();
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
+        for kit in self.catalog.frozen().iter() {
+            let Some((parts, item)) =
+                kit.components.as_ref().and_then(|parts| Some((parts, self.items.find(kit.id())?)))
+            else {
+                continue;
+            };
+            for row in Vec::from_iter(self.rows.of_item(item).iter().filter_map(|&ix| self.live_row(ix))) {
+                let (&Row { available, reserved, .. }, store) =
+                    (self.rows.get(row.slot()), self.row_key(row.slot()).store);
+                if reserved > 0
+                    || self.transfers.in_transit_on(row.slot()) > 0
+                    || self.check_bookable(row.slot(), MovementKind::Adjusted, -available).is_err()
+                {
+                    continue;
+                }
+                if available != 0 {
+                    let since = Seq(self.rows.get(row.slot()).last_seq);
+                    self.book(step, by, row, (MovementKind::Adjusted, -available, Cause::Row));
+                    for (item, per) in parts.iter() {
+                        let (part, units) = (
+                            self.row_or_create(step, by, RowName { store: &store, item }),
+                            available.saturating_mul(signed(per.get())),
+                        );
+                        let is_counted = matches!(self.timeline.of_row(part.slot()).latest_count, Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= since);
+                        if !is_counted
+                            && self.check_bookable(part.slot(), MovementKind::Adjusted, units).is_ok()
+                        {
+                            self.book(step, by, part, (MovementKind::Adjusted, units, Cause::Row));
+                        }
+                    }
+                }
+                self.retire_sku(step, by, row, true).expect("the row is empty");
+            }
+        }
+    }
+}

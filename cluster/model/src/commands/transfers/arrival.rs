@@ -1,0 +1,125 @@
+//! Receives the goods of a transfer or an expected delivery.
+
+use xxhash_rust::xxh3::xxh3_128;
+
+use super::transit::conflict;
+use crate::commands::op::requests::Conditions;
+use crate::commands::{Attribution, Decision, Step};
+use crate::tables::{RowSlot, Transfer, TransferSlot, signed};
+use crate::{
+    BlockedGoods, HoldId, Inventory, MovementKind, Quantity, Refusal, Seq, TransferId, TransferStatus, codec,
+};
+
+impl Inventory {
+    pub(crate) fn receive_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        qty: Option<Quantity>,
+        allow_excess: bool,
+        conditions: Conditions,
+    ) -> Decision {
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if let (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) = (transfer.status, qty) {
+            return Err(conflict(transfer));
+        }
+        let (to, remaining) = (transfer.to, transfer.in_transit());
+        conditions.check_open_qty(remaining)?;
+        let reference = transfer.tagged.reference.clone().filter(|_| self.rules().receipts_have_references);
+        let by = Attribution { reference: by.reference.or(reference.as_ref()), ..by };
+        let qty = qty.map_or(remaining, Quantity::get);
+        if qty > remaining {
+            if !allow_excess {
+                return Err(Refusal::OverReceipt { transfer: id, remaining });
+            }
+            return self.receive_with_excess(step, by, ix, qty);
+        }
+        if transfer.is_delivery() {
+            self.check_bookable(to, MovementKind::Received, signed(qty))?;
+            self.book_transfer(step, by, id, to, MovementKind::Received, signed(qty));
+        } else {
+            self.check_arrival(ix, to, qty)?;
+            self.block_arrival(step, by, ix, (to, qty));
+            self.book_transfer(step, by, id, to, MovementKind::TransferIn, signed(qty));
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
+    }
+
+    /// Books the arrival of `qty` units, which is more than is in transit. No store has booked the excess out, so it is a receipt.
+    fn receive_with_excess(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        qty: u64,
+    ) -> Decision {
+        debug_assert!(self.transfers.get(ix).returned == 0, "a cancelled transfer receives nothing");
+        let transfer = self.transfers.get(ix);
+        let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit());
+        let received = if transfer.is_delivery() { qty } else { excess };
+        let row = self.rows.get(to);
+        if row.removed {
+            return Err(Refusal::UnknownItem { rows: vec![self.row_key(to)], omitted: 0 });
+        }
+        self.check_overflow(to, signed(qty), (row.received.get() + received).max(transfer.qty + excess))?;
+        if !transfer.is_delivery() {
+            self.check_arrival(ix, to, qty)?;
+        }
+        for (kind, units) in [(MovementKind::TransferIn, qty - received), (MovementKind::Received, received)]
+        {
+            if units == 0 {
+                continue;
+            }
+            self.block_arrival(step, by, ix, (to, units));
+            self.book_transfer(step, by, id, to, kind, signed(units));
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+            (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);
+            transfer.detail.get_or_insert_default().excess += excess;
+        }))
+    }
+
+    /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
+    pub(super) fn check_arrival(&self, ix: TransferSlot, row: RowSlot, qty: u64) -> Result<(), Refusal> {
+        self.check_bookable(row, MovementKind::TransferIn, signed(qty))?;
+        self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
+    }
+
+    /// If the goods of transfer `ix` travel blocked, puts those that arrive on a row into a new block. Called before their arrival is
+    /// booked, no movement shows them as available.
+    pub(crate) fn block_arrival(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: TransferSlot,
+        units: (RowSlot, u64),
+    ) {
+        let transfer = self.transfers.get(ix);
+        let Some(mut goods) = transfer.blocked().cloned() else { return };
+        goods.arrived_in = Some(self.block_units(step, by, (transfer.id, &goods), units));
+        self.change_transfer(ix, |transfer| {
+            transfer.detail.get_or_insert_default().blocked = Some(Box::new(goods));
+        });
+    }
+
+    pub(super) fn block_units(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (transfer, goods): (TransferId, &BlockedGoods),
+        units: (RowSlot, u64),
+    ) -> HoldId {
+        let arrival = self.clock.last_seq.next().next();
+        let mut ids = (0..).map(|attempt| arrival_block(transfer, arrival, attempt));
+        let id = ids.find(|&id| self.holds.find(id).is_none()).expect("the attempts do not end");
+        self.make_block(step, by, (id, 0), &[units], &goods.reason);
+        id
+    }
+}
+
+/// The id of the block for the goods that arrive with movement `seq`. A reversal derives it again.
+pub fn arrival_block(transfer: TransferId, seq: Seq, attempt: u64) -> HoldId {
+    let hash = xxh3_128(&codec::encode(&(transfer, seq, attempt)));
+    HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid())
+}

@@ -1,0 +1,93 @@
+//! How model version 8 settles the events that wait for a document: one at a time, each by booking it again.
+
+use crate::collections::btree::set_of;
+use crate::commands::Step;
+use crate::commands::events::matching::changed_documents;
+use crate::commands::op::Op;
+use crate::commands::op::subject::Subject;
+use crate::tables::recent::Class;
+use crate::tables::recent::events::EventKind;
+use crate::tables::recent::keys::ReferenceMatch;
+use crate::tables::{IndexKey, TrackedEvent};
+use crate::{ArchiveId, Inventory, RowKey};
+
+/// Settling an event reads its whole order, so one command settles at most this many events times lines of the order. That is all
+/// that can wait for an order of up to 390 lines. The others settle at the order's next change.
+const MAX_SETTLING_WORK: usize = 100_000;
+
+impl Inventory {
+    pub(crate) fn settle_tracked_after(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        op: &Op<'_>,
+        subject: Subject,
+    ) {
+        if !self.recent.has_pending() && self.recent.weight(Class::Prepaid) == 0 {
+            return;
+        }
+        let last = self.clock.last_seq;
+        self.date_missed_goods(step, first);
+        if self.recent.has_pending() {
+            for document in changed_documents(step, first) {
+                self.settle_tracked(step, document);
+            }
+        }
+        if let (Op::Order(_, op, _), Subject::Order(ix)) = (op, subject) {
+            self.share_sent_hash(ix, op, last);
+        }
+    }
+
+    pub(crate) fn settle_tracked_after_void(&mut self, step: &mut Step, document: ArchiveId) {
+        if let ArchiveId::Order(order) = document {
+            self.review_pairs(step, order);
+        }
+        self.settle_tracked(step, document);
+    }
+
+    fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
+        let mut keys = vec![IndexKey::document(document)];
+        if let ArchiveId::Transfer(id) = document
+            && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
+            && let Some(reference) = &transfer.tagged.reference
+        {
+            let RowKey { store, item } = self.row_key(transfer.to);
+            keys.push(ReferenceMatch::Exact.index_key(&store, &item, reference));
+        }
+        // Goods leave before they come back, whatever the clocks of two stores say.
+        let turn = |(id, event): (u128, &TrackedEvent)| {
+            let report = event.report.as_ref().filter(|_| event.is_pending)?;
+            let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
+            Some((!matches!(report.what, EventKind::Sale(_)), report.occurred_at, tie, id))
+        };
+        let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
+        let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
+        for (.., id) in
+            set_of(keys.into_iter().flat_map(|key| self.recent.events_under(key)).filter_map(turn))
+        {
+            let first = step.records.len();
+            self.settle_tracked_event(step, id);
+            step.link_movements(first);
+            work += if step.records.len() > first { lines } else { 0 };
+            if work >= MAX_SETTLING_WORK {
+                break;
+            }
+        }
+    }
+
+    pub(crate) fn settle_tracked_event(&mut self, step: &mut Step, id: u128) {
+        let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
+            return;
+        };
+        if let EventKind::Void(_, Some(order)) = report.what {
+            return self.settle_void(step, id, order);
+        }
+        let rows =
+            Vec::from_iter(event.uncovered().filter_map(|it| {
+                self.find_row(&it.row.store, &self.stocked_as(&it.row.store, &it.row.item))
+            }));
+        if self.can_cover(report, &rows) {
+            self.rebook_events(step, &[id]);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! Checkouts and returns under model versions 5 and 6.
+
+use crate::commands::op::lines::merge;
+use crate::commands::op::requests::{HoldRequest, Terms};
+use crate::commands::{Attribution, Step};
+use crate::tables::OrderSlot;
+use crate::{Inventory, Line, Refusal, StoreId};
+
+impl Inventory {
+    /// Makes a cart the hold of a new order. Its released units count as cancelled, and its deadline may become earlier.
+    pub(crate) fn adopt_cart_as_it_is(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+        terms: &Terms<'_>,
+    ) -> Result<u64, Refusal> {
+        let ix = self.find_cart_to_adopt(step, ask, terms)?;
+        let place = self.holds.get(ix).last_seq;
+        self.change_hold(ix, |hold| {
+            hold.order = ask.order;
+            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+        });
+        let deadline = self.checkout_deadline(ix, ask);
+        if deadline.at.is_some() {
+            self.set_deadline(step, by, ix, deadline);
+        }
+        Ok(place)
+    }
+
+    /// Refuses a return to a store that has no row for an item. The refusal of an over-return takes precedence.
+    pub(crate) fn check_return_has_rows(
+        &self,
+        ix: OrderSlot,
+        lines: &[Line],
+        to: Option<&StoreId>,
+    ) -> Result<(), Refusal> {
+        self.check_returnable(ix, &merge(lines)?)?;
+        self.units_on_rows(&merge(&self.arriving_lines(lines, to)?)?).map(drop)
+    }
+}

@@ -1,0 +1,119 @@
+//! How model versions 7 and 8 book a store's report of goods.
+
+use super::documents::Cover;
+use crate::commands::events::store_events::{WASTE, plain_movement};
+use crate::commands::op::lines::{merge, part_of};
+use crate::commands::{Attribution, RowName, Step};
+use crate::tables::TrackedEvent;
+use crate::tables::recent::events::{EventKind, Report};
+use crate::tables::recent::keys::DerivedId;
+use crate::types::ledger::reversal::Document;
+use crate::wire::key::event_id;
+use crate::{Conflict, Inventory, Line, Reason, Refusal};
+
+impl Inventory {
+    /// Books a new report under model version 7, which never revises a booking.
+    fn book_for_good(&mut self, step: &mut Step, report: Report) -> Result<Option<Conflict>, Refusal> {
+        self.check_new_report(&report)?;
+        let (_, conflict) = self.book_report(step, report, false)?;
+        Ok(conflict)
+    }
+
+    /// Books a new report, and follows it if its booking may have to change.
+    pub(crate) fn book_and_track(
+        &mut self,
+        step: &mut Step,
+        report: Report,
+    ) -> Result<Option<Conflict>, Refusal> {
+        if !self.rules().pending_matches {
+            return self.book_for_good(step, report);
+        }
+        self.check_new_report(&report)?;
+        let unnamed = DerivedId::FirstMovement(self.clock.last_seq.next());
+        let id = report.event.as_ref().map_or_else(|| unnamed.get(), |event| event_id(&report.store, event));
+        let (event, conflict) = self.book_report(step, report, false)?;
+        if event.is_pending
+            || !event.handed_over.is_empty()
+            || event.pairing_order().is_some()
+            || self.recent.events().get(id).is_some()
+        {
+            self.track_event(step, id, event.first_booked_until(self.clock.last_seq));
+            self.prefer_first_return(step, id);
+        }
+        Ok(conflict)
+    }
+
+    pub(crate) fn book_tracked_again(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        event: TrackedEvent,
+    ) -> Option<Conflict> {
+        let (booked, conflict) =
+            self.book_report(step, event.report?, true).expect("the report has been checked");
+        self.track_event(step, id, TrackedEvent { first_booked: event.first_booked, ..booked });
+        conflict
+    }
+
+    /// Books a report that has passed [`Self::check_report`]. `has_waited` tells that it arrived before the current command.
+    fn book_report(
+        &mut self,
+        step: &mut Step,
+        mut report: Report,
+        has_waited: bool,
+    ) -> Result<(TrackedEvent, Option<Conflict>), Refusal> {
+        // An item may have been merged while the report waited.
+        report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
+        let ((lines, paired), first, (now, _)) =
+            (self.without_paired(&report), step.records.len(), self.clock.utc());
+        let merged = if lines.is_empty() && !paired.is_empty() { Default::default() } else { merge(&lines)? };
+        let cover = match self.cover(step, &report, &merged) {
+            // Its goods have been taken back for this, and must be booked.
+            Err(_) if has_waited => Cover::default(),
+            cover => cover?,
+        };
+        let covered = cover.units.iter().chain(std::iter::repeat(&0));
+        let rest = self.without_kits(
+            merged.iter().zip(covered).filter_map(|(it, units)| part_of(it.line, it.qty - units)).collect(),
+        )?;
+        let waste = matches!(report.what, EventKind::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();
+        for Line { store, item, qty } in &rest {
+            let (by, row) = (report.by(), self.row_or_create(step, report.by(), RowName { store, item }));
+            self.book(
+                step,
+                Attribution { reason: by.reason.or(waste.as_ref()), ..by },
+                row,
+                plain_movement(&report.what, qty.get()),
+            );
+        }
+        if let Some(occurred_at) = report.occurred_at {
+            // A time that was accepted once stands, even if UTC has stepped back since.
+            let accepted = Some(occurred_at).filter(|time| has_waited || *time <= now);
+            self.date_movements_at(step, first, report.event.as_ref(), accepted);
+            self.note_occurrence(step, first, occurred_at.min(now));
+        }
+        let mut event = TrackedEvent { paired, ..TrackedEvent::default() };
+        let conflict =
+            cover.conflict.filter(|conflict| !rest.is_empty() || *conflict == Conflict::SoldAtPayment);
+        if self.rules().pending_matches {
+            report.occurred_at = Some(report.occurred_at.map_or(now, |time| time.min(now)));
+            event.booked = self.originals_in(step, first, self.clock.last_seq);
+            if let Some(order) = cover.prepaid {
+                event.handed_over =
+                    self.date_prepaid(step, &report, order, (&merged, &cover.units), has_waited);
+            }
+            let may_match = report.what == EventKind::Delivery(None) && report.reference.is_some();
+            // What a delivery could not take waits for that delivery, and not for the next with its reference.
+            if may_match
+                && merged.len() == 1
+                && let Some(Document::Transfer(id)) = event.booked[0].document
+            {
+                report.what = EventKind::Delivery(Some(id));
+            }
+            event.is_pending = !rest.is_empty() && (may_match || conflict.is_some());
+            event.is_settled = rest.is_empty();
+            event.report = Some(report);
+        }
+        Ok((event, conflict))
+    }
+}

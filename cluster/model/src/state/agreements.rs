@@ -1,0 +1,114 @@
+//! Reads agreements, and a row's latest count, which may be one of their entries.
+
+use crate::tables::RowSlot;
+use crate::tables::agreements::{Agreement, AgreementPlace};
+use crate::{
+    AgreedRowView, AgreedRows, AgreementView, CountTime, Inventory, ItemId, RunId, Scan, StoreId, UtcMillis,
+};
+
+impl Inventory {
+    /// The row's latest count, whether it has a movement or is an agreement's entry.
+    #[inline]
+    pub(crate) fn latest_count(&self, ix: RowSlot) -> Option<CountTime> {
+        let agreed = self.latest_agreement(ix).map(|place| self.agreements.get(place).count_time());
+        agreed.or_else(|| self.timeline.of_row(ix).latest_count)
+    }
+
+    /// The agreement that has the row's latest count, if one does. An entry never has the time of a count with a movement.
+    #[inline]
+    pub(crate) fn latest_agreement(&self, ix: RowSlot) -> Option<AgreementPlace> {
+        let newest = self.agreements_of_row(ix).next_back()?;
+        let booked_at = self.timeline.of_row(ix).latest_count.map(|count| count.utc(self.clock.utc()));
+        (booked_at < Some(self.agreements.get(newest).terms.occurred_at)).then_some(newest)
+    }
+
+    /// The agreements that have the row, oldest first.
+    #[inline]
+    pub(crate) fn agreements_of_row(&self, ix: RowSlot) -> impl DoubleEndedIterator<Item = AgreementPlace> {
+        let store = self.rows.get(ix).store;
+        let all = self.agreements.of_store(store);
+        let ordinal = if all.is_empty() { 0 } else { self.rows.ordinal(ix) };
+        let positions = (0..all.len()).filter(move |&position| all[position].contains(ordinal));
+        positions.map(move |position| AgreementPlace { store, position })
+    }
+
+    /// The agreements that meet every condition that is set, each store's oldest first. An item needs a store.
+    #[must_use]
+    pub fn agreements(
+        &self,
+        run: Option<RunId>,
+        store: Option<&StoreId>,
+        item: Option<&ItemId>,
+    ) -> Vec<AgreementView> {
+        let view = |agreement: &Agreement| {
+            run.is_none_or(|run| run == agreement.run).then(|| AgreementView {
+                run: agreement.run,
+                store: agreement.store.clone(),
+                occurred_at: agreement.terms.occurred_at,
+                recorded_at: agreement.terms.recorded_at.to_utc(self.clock.utc().1),
+                rows: agreement.row_count(),
+                withdrawn_rows: agreement.terms.withdrawn_rows,
+            })
+        };
+        match (store, item) {
+            (Some(store), Some(item)) => {
+                let places = self.find_row(store, item).into_iter().flat_map(|ix| self.agreements_of_row(ix));
+                places.filter_map(|place| view(self.agreements.get(place))).collect()
+            }
+            (Some(store), None) => {
+                let all = self.stores.find(store.as_str()).map(|store| self.agreements.of_store(store));
+                all.unwrap_or_default().iter().filter_map(|agreement| view(agreement)).collect()
+            }
+            (None, _) => self.agreements.iter().filter_map(view).collect(),
+        }
+    }
+
+    /// The items that a look-up has found to agree.
+    #[must_use]
+    pub fn items_of(&self, agreed: &AgreedRows) -> Vec<ItemId> {
+        let slots = agreed.slots().filter(|&slot| u64::from(slot) < self.rows.slot_count());
+        slots.map(|slot| self.items.text(self.rows.get(slot.into()).item).clone()).collect()
+    }
+
+    /// Whether a row has an entry of `run` without a movement, of the time `occurred_at` if that is given.
+    #[must_use]
+    pub fn has_agreed(
+        &self,
+        run: RunId,
+        store: &StoreId,
+        item: &ItemId,
+        occurred_at: Option<UtcMillis>,
+    ) -> bool {
+        let Some(ix) = self.find_row(store, item) else { return false };
+        let mut agreements = self.agreements_of_row(ix).rev().map(|place| self.agreements.get(place));
+        agreements.any(|it| it.run == run && occurred_at.is_none_or(|at| at == it.terms.occurred_at))
+    }
+
+    /// The rows that have agreed with `run`, among the `limit` rows of `store` that follow the cursor `after`.
+    #[must_use]
+    pub fn scan_agreed_rows(
+        &self,
+        run: RunId,
+        store: &StoreId,
+        after: Option<u64>,
+        limit: usize,
+    ) -> Scan<AgreedRowView> {
+        let Some(store) = self.stores.find(store.as_str()) else { return Scan::new(Vec::new(), None) };
+        let of_run = Vec::from_iter(self.agreements.of_store(store).iter().filter(|it| it.run == run));
+        let roster = if of_run.is_empty() { &[] } else { self.rows.roster(store) };
+        let start = after.map_or(0, |after| usize::try_from(after.saturating_add(1)).unwrap_or(usize::MAX));
+        let end = start.saturating_add(limit.max(1)).min(roster.len());
+        let view = |ordinal: usize| {
+            let row = self.rows.get(roster[ordinal]);
+            let latest_run =
+                self.latest_agreement(roster[ordinal]).map(|place| self.agreements.get(place).run);
+            let item = self.items.text(row.item).clone();
+            (
+                ordinal as u64,
+                AgreedRowView { item, on_hand: row.on_hand(), is_counted_since: latest_run != Some(run) },
+            )
+        };
+        let agreed = (start..end).filter(|&ordinal| of_run.iter().any(|it| it.contains(ordinal)));
+        Scan::new(agreed.map(view).collect(), (end < roster.len()).then(|| end as u64 - 1))
+    }
+}

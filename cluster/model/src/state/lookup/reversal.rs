@@ -1,0 +1,306 @@
+//! The leader's ledger look-up for a reversal or a void, which finds the original movements.
+//!
+//! Like the look-up for a late count, it reads through functions that the caller supplies, so it holds no lock and does no I/O of
+//! its own.
+
+use super::count_withdrawal;
+use crate::types::ledger::reversal::{CountState, CountWithdrawal, Document};
+use crate::{
+    Cause, Command, CountQuery, History, Inventory, MAX_LOOKUP_MOVEMENTS, Movement, MovementKind, OrderEvent,
+    OrderEventKind, Original, Record, ReversalLookup, Seq, UtcMillis,
+};
+
+/// The input of the ledger look-up for a reversal or a void.
+#[derive(Debug, Clone)]
+pub struct ReversalQuery {
+    wanted: Wanted,
+    read_at: Seq,
+    ledger_start: Seq,
+    withdraws_count: bool,
+    is_tagged: bool,
+}
+
+#[derive(Debug, Clone)]
+enum Wanted {
+    /// The record that a reversal names.
+    Record(Seq),
+    /// The first and the last record of a voided event. Both are 0 if it wrote none.
+    Event(Seq, Seq),
+    UnknownEvent(u128),
+    /// The movements of an event that the state follows.
+    Known(Vec<Original>),
+}
+
+/// The current state of a movement's row, from [`Inventory::row_head`].
+#[derive(Debug, Clone, Copy)]
+pub struct RowHead {
+    number: u64,
+    version: u64,
+    pub(in crate::state) last_seq: Seq,
+    pub(in crate::state) counts: CountState,
+    /// The time of the row's newest entry in an agreement.
+    pub(in crate::state) agreed: Option<crate::CountTime>,
+    pub(in crate::state) clock: (UtcMillis, i64),
+    pub(in crate::state) query: CountQuery,
+    pub(in crate::state) follows_renames: bool,
+}
+
+impl Inventory {
+    /// Looks up the row of a movement for [`ReversalQuery::run`].
+    #[must_use]
+    pub fn row_head(&self, movement: &Movement) -> Option<RowHead> {
+        let ix = self.find_row(&movement.store, &movement.item)?;
+        let row = self.rows.get(ix);
+        Some(RowHead {
+            number: row.number.get(),
+            version: row.version.get(),
+            last_seq: Seq(row.last_seq),
+            counts: (row.counted, self.latest_count(ix)),
+            agreed: self
+                .agreements_of_row(ix)
+                .next_back()
+                .map(|place| self.agreements.get(place).count_time()),
+            clock: self.clock.utc(),
+            query: self.row_query(&movement.store, &movement.item, None, None),
+            follows_renames: self.rules().undo_follows_merges,
+        })
+    }
+}
+
+impl History<'_> {
+    /// Prepares the ledger look-up for a reversal or a void. `None` for other commands.
+    #[must_use]
+    pub fn reversal_query(&self, command: &Command) -> Option<ReversalQuery> {
+        let wanted = match command.plain() {
+            Command::Reverse(reverse) => self.wanted_record(reverse.seq),
+            command => {
+                let id = self.recent.chain(command.voided_event()?).last()?;
+                match self.recent.events().get(id).map(|event| &event.booked[..]) {
+                    Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Event(seq, seq),
+                    Some(booked) => Wanted::Known(booked.to_vec()),
+                    None => self
+                        .event_records(id)
+                        .map_or(Wanted::UnknownEvent(id), |(first, last)| Wanted::Event(first, last)),
+                }
+            }
+        };
+        Some(ReversalQuery {
+            wanted,
+            read_at: self.last_seq(),
+            ledger_start: self.ledger_start(),
+            withdraws_count: command.options().withdraw_count,
+            is_tagged: self.rules().pending_matches,
+        })
+    }
+
+    fn wanted_record(&self, seq: Seq) -> Wanted {
+        let rebooked = self.recent.rebooked(seq);
+        match rebooked.as_deref() {
+            Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Record(seq),
+            _ => rebooked.map_or(Wanted::Record(seq), Wanted::Known),
+        }
+    }
+}
+
+/// Why a look-up ends without its movements.
+pub(in crate::state) enum Stop<E> {
+    OutOfReach,
+    Failed(E),
+}
+
+impl ReversalQuery {
+    /// Finds the original movements. `read` returns a ledger record, and `head` the current state of a movement's row.
+    ///
+    /// # Errors
+    /// The first error of `read`.
+    pub fn run<E>(
+        &self,
+        mut read: impl FnMut(Seq) -> Result<Record, E>,
+        head: impl Fn(&Movement) -> Option<RowHead>,
+    ) -> Result<ReversalLookup, E> {
+        let mut read = |seq: Seq| {
+            if seq < self.ledger_start { Err(Stop::OutOfReach) } else { read(seq).map_err(Stop::Failed) }
+        };
+        let movements = match self.wanted {
+            Wanted::Known(ref originals) => return Ok(ReversalLookup::Tagged(originals.clone())),
+            Wanted::UnknownEvent(id) if self.is_tagged => return Ok(ReversalLookup::Absent(id)),
+            Wanted::UnknownEvent(_) => return Ok(ReversalLookup::NotYet),
+            Wanted::Record(seq) if seq > self.read_at => return Ok(ReversalLookup::NotYet),
+            Wanted::Record(Seq(0)) | Wanted::Event(Seq(0), _) => Ok(Vec::new()),
+            Wanted::Record(seq) => self.named_by(seq, &mut read),
+            Wanted::Event(first, last) if first == last => self.event_ending_at(last, &mut read),
+            Wanted::Event(first, last) => event_movements(first, last, &mut read),
+        };
+        let originals = movements.and_then(|movements| {
+            let original_of = |movement: &Movement| {
+                let head = head(movement);
+                let mut original = trace(movement, head, &mut read)?;
+                let is_void = self.is_tagged && matches!(self.wanted, Wanted::Event(..));
+                let is_withdrawn =
+                    (is_void || self.withdraws_count) && movement.kind == MovementKind::Counted;
+                if let Some(head) =
+                    head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
+                {
+                    // A void also withdraws a count that has no effect, so that it never gets one again. So does undoing a stocktake.
+                    let withdraws_idle = is_void || count_withdrawal::is_superseded_tally(movement);
+                    let idle =
+                        CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
+                    let found = count_withdrawal::look_up(movement, head, is_void, &mut read)?;
+                    original.withdrawal = found.or(withdraws_idle.then_some(idle)).map(Box::new);
+                }
+                if self.is_tagged {
+                    original = original.tagged_as(movement);
+                    original.tagged.read_at = self.read_at;
+                }
+                Ok(original)
+            };
+            movements.iter().map(original_of).collect()
+        });
+        match originals {
+            Ok(originals) if self.is_tagged => Ok(ReversalLookup::Tagged(originals)),
+            Ok(originals) => Ok(ReversalLookup::Found(originals)),
+            Err(Stop::OutOfReach) => Ok(ReversalLookup::OutOfReach),
+            Err(Stop::Failed(error)) => Err(error),
+        }
+    }
+
+    /// The movements of an event of which only the last record is stored. It has two if it exceeds the delivery or order with its reference.
+    fn event_ending_at<E>(
+        &self,
+        last: Seq,
+        read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    ) -> Result<Vec<Movement>, Stop<E>> {
+        let named = self.named_by(last, read)?;
+        let excess = named.last().filter(|it| matches!(it.kind, MovementKind::Received | MovementKind::Sold));
+        let Some(first) = excess.and_then(|it| it.tagged()?.first_seq) else { return Ok(named) };
+        let mut all = event_movements(first, last, read)?;
+        all.retain(|it| it.goods_moved() != 0);
+        Ok(if all.len() > 1 { all } else { named })
+    }
+
+    /// The movements that a record stands for. A command's response gives its last record, which may be an order event, or the
+    /// correction for a change that a count already includes.
+    fn named_by<E>(
+        &self,
+        seq: Seq,
+        read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    ) -> Result<Vec<Movement>, Stop<E>> {
+        Ok(match read(seq)? {
+            // It is no count, and whoever withdraws it does not mean to reverse a sale.
+            Record::Movement(correction)
+                if self.withdraws_count && correction.is_already_counted_correction() =>
+            {
+                Vec::new()
+            }
+            Record::Movement(last) if last.tagged().is_some() => linked_to(last, read)?,
+            Record::Movement(correction) if correction.is_already_counted_correction() => {
+                // The block of goods that arrived blocked lies between their receipt and its correction.
+                match read(correction.prev_seq)?.into_movement() {
+                    Some(block) if block.kind == MovementKind::Blocked => {
+                        read(block.prev_seq)?.into_movement()
+                    }
+                    original => original,
+                }
+                .into_iter()
+                .collect()
+            }
+            Record::Movement(movement) => vec![movement],
+            Record::Order(event) => {
+                let mut movements = Vec::new();
+                for seq in (1..event.seq.0).rev() {
+                    match read(Seq(seq))? {
+                        Record::Movement(movement) if belongs_to(&movement, &event) => {
+                            movements.push(movement);
+                        }
+                        // The block of a return lies between its receipts and its order event.
+                        Record::Movement(movement)
+                            if movement.kind == MovementKind::Blocked
+                                && event.kind == OrderEventKind::Returned
+                                && movements.is_empty() => {}
+                        _ => break,
+                    }
+                    if event.detail.as_ref().is_some_and(|detail| detail.lines.len() == movements.len()) {
+                        break;
+                    }
+                }
+                movements.reverse();
+                movements
+            }
+        })
+    }
+}
+
+fn event_movements<E>(
+    first: Seq,
+    last: Seq,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Vec<Movement>, Stop<E>> {
+    (first.0..=last.0)
+        .filter_map(|seq| read(Seq(seq)).map(Record::into_movement).transpose())
+        .filter(|movement| movement.as_ref().map_or(true, |movement| movement.event().is_some()))
+        .collect()
+}
+
+/// The movements that one of model version 8 or later stands for.
+fn linked_to<E>(
+    named: Movement,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Vec<Movement>, Stop<E>> {
+    let (last, links) = (named.seq, named.tagged().cloned().unwrap_or_default());
+    let corrected = links.corrects.filter(|_| named.is_already_counted_correction());
+    let named = match corrected {
+        Some(seq) => read(seq)?.into_movement().ok_or(Stop::OutOfReach)?,
+        None => named,
+    };
+    // The corrections of a late fulfillment or return follow its order event, and take its place in the response.
+    let document = |movement: &Movement| Original::of(movement, None, false).document;
+    let order = corrected.and(document(&named)).filter(|it| matches!(it, Document::Order(_)));
+    if !links.ends_kit && order.is_none() {
+        return Ok(vec![named]);
+    }
+    let mut movements = Vec::new();
+    for seq in links.first_seq.unwrap_or(last).0..=last.0 {
+        let is_part = |it: &Movement| it.goods_moved() != 0 && (links.ends_kit || document(it) == order);
+        movements.extend(read(Seq(seq))?.into_movement().filter(is_part));
+    }
+    Ok(movements)
+}
+
+fn belongs_to(movement: &Movement, event: &OrderEvent) -> bool {
+    match (event.kind, movement.kind, &movement.cause) {
+        (
+            OrderEventKind::Fulfilled | OrderEventKind::Paid,
+            MovementKind::Confirmed,
+            Cause::Hold { order, .. },
+        ) => *order == Some(event.order),
+        (OrderEventKind::Returned, MovementKind::Received, _) => {
+            movement.detail.as_ref().is_some_and(|detail| detail.returned_from == Some(event.order))
+        }
+        _ => false,
+    }
+}
+
+/// Walks a row's movements back to `movement`, to learn whether it is still the same row and whether a reversal exists.
+fn trace<E>(
+    movement: &Movement,
+    head: Option<RowHead>,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Original, Stop<E>> {
+    let removed = || Ok(Original::of(movement, None, false));
+    let Some(head) = head else { return removed() };
+    let Some(later) = head.version.checked_sub(movement.version) else { return removed() };
+    if later > MAX_LOOKUP_MOVEMENTS {
+        return Err(Stop::OutOfReach);
+    }
+    let (mut next, mut is_reversed) = (head.last_seq, false);
+    for _ in 0..later {
+        if next <= movement.seq {
+            return removed();
+        }
+        // A row's chain holds only movements, so otherwise the ledger is corrupt. The audit reports that.
+        let newer = read(next)?.into_movement().ok_or(Stop::OutOfReach)?;
+        is_reversed |= newer.reversal().is_some_and(|reversal| reversal.of == movement.seq);
+        next = newer.prev_seq;
+    }
+    if next == movement.seq { Ok(Original::of(movement, Some(head.number), is_reversed)) } else { removed() }
+}

@@ -1,0 +1,200 @@
+//! The [`Inventory`] struct, which owns every table, and the methods that only read it.
+//!
+//! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
+
+mod agreements;
+mod aliases;
+mod api_keys;
+mod archived;
+mod availability;
+mod capped_tables;
+mod catalog;
+mod history;
+mod letter_rooms;
+mod lists;
+pub mod lookup;
+mod memory;
+mod off_sale;
+pub mod orders;
+mod prefetch;
+mod read;
+mod renaming;
+mod run_changes;
+mod scope;
+mod stocktakes;
+mod store_copy;
+mod stores;
+mod usage;
+mod versions;
+
+pub use archived::{Body, StoredHold};
+pub use availability::PairAvailability;
+pub use capped_tables::CappedTable;
+pub use catalog::{CatalogFilter, FrozenCatalog, components_of, is_same_name, name_key};
+pub use history::{Fetched, History};
+pub use lists::{
+    HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListStart, ListValidator, OrderQuery,
+    OrderSelection, RowFilter, Scan, SearchText, TransferFilter,
+};
+pub use lookup::agreement::AgreementQuery;
+pub use lookup::count::{CountQuery, MAX_LOOKUP_MOVEMENTS};
+pub use lookup::reversal::{ReversalQuery, RowHead};
+pub use orders::rerouting::RerouteSearches;
+pub use prefetch::PREFETCH_REQUESTS;
+pub use read::{Page, Stats};
+pub use scope::{OutOfScope, ScopeCheck};
+pub use stocktakes::{LineQuery, LineScan, PlannedCount};
+
+use crate::collections::interner::{Interner, hash_of};
+use crate::collections::slab::Slab;
+use crate::dedup::DedupTable;
+use crate::tables::agreements::Agreements;
+use crate::tables::api_keys::ApiKeys;
+use crate::tables::archive_tail::ArchiveTail;
+use crate::tables::catalog::Catalog;
+use crate::tables::clock::Clock;
+use crate::tables::digest::Sums;
+use crate::tables::groups::Groups;
+use crate::tables::holds::{BlockReason, Holds};
+use crate::tables::list_index::ListIndex;
+use crate::tables::monitors::Monitors;
+use crate::tables::orders::Orders;
+use crate::tables::orders::claims::Claims;
+use crate::tables::recent::RecentTable;
+use crate::tables::registry::{DeadLetter, RegistryTable, Subscription};
+use crate::tables::rows::extras::RowExtras;
+use crate::tables::rows::{RowNames, Rows, spread};
+use crate::tables::stocktakes::Stocktakes;
+use crate::tables::store_records::StoreRecords;
+use crate::tables::store_spellings::StoreSpellings;
+use crate::tables::timeline::Timeline;
+use crate::tables::transfers::Transfers;
+use crate::tables::undo::UndoLog;
+use crate::tables::{Hold, Row, RowSlot, Transfer, rows};
+use crate::version::Rules;
+use crate::{ClusterTime, Config, GroupId, ItemId, Seq, StoreId};
+
+/// The replicated state, which is the same on every member that has applied the same entries.
+pub struct Inventory {
+    pub(crate) clock: Clock,
+    pub(crate) config: Config,
+    pub(crate) stores: Interner<StoreId>,
+    pub(crate) items: Interner<ItemId>,
+    pub(crate) rows: Rows,
+    pub(crate) extras: RowExtras,
+    pub(crate) oversold: ListIndex<u64, RowSlot>,
+    pub(crate) holds: Holds,
+    pub(crate) blocks: Slab<BlockReason>,
+    pub(crate) groups: Groups,
+    /// The numbers under which the list of orders knows their groups. They are no part of the replicated state.
+    pub(crate) rerouting_groups: Interner<GroupId>,
+    pub(crate) monitors: Monitors,
+    pub(crate) store_records: StoreRecords,
+    pub(crate) store_spellings: StoreSpellings,
+    pub(crate) stocktakes: Stocktakes,
+    pub(crate) transfers: Transfers,
+    pub(crate) orders: Orders,
+    pub(crate) claims: Claims,
+    pub(crate) catalog: Catalog,
+    pub(crate) recent: RecentTable,
+    pub(crate) subscriptions: RegistryTable<Subscription>,
+    pub(crate) letters: RegistryTable<DeadLetter>,
+    pub(crate) api_keys: ApiKeys,
+    pub(crate) keys: DedupTable,
+    pub(crate) events: DedupTable,
+    pub(crate) timeline: Timeline,
+    pub(crate) agreements: Agreements,
+    pub(crate) archive: ArchiveTail,
+    pub(crate) sums: Sums,
+    pub(crate) undo: UndoLog,
+}
+
+impl Default for Inventory {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Inventory {
+    /// The state before the first entry.
+    #[must_use]
+    pub fn new() -> Self {
+        Self {
+            clock: Clock {
+                now: ClusterTime(0),
+                utc_offset_ms: None,
+                last_seq: Seq(0),
+                ledger_start: Seq(1),
+                model_version: 1,
+                last_number: 0,
+                version_10_after: Seq(0),
+                dropped_notices: None,
+            },
+            config: Config::default(),
+            stores: Interner::default(),
+            items: Interner::default(),
+            rows: Rows::default(),
+            holds: Holds::default(),
+            transfers: Transfers::default(),
+            orders: Orders::default(),
+            claims: Claims::default(),
+            catalog: Catalog::default(),
+            recent: RecentTable::default(),
+            subscriptions: RegistryTable::default(),
+            letters: RegistryTable::default(),
+            api_keys: ApiKeys::default(),
+            keys: DedupTable::default(),
+            events: DedupTable::default(),
+            timeline: Timeline::default(),
+            agreements: Agreements::default(),
+            archive: ArchiveTail::default(),
+            sums: Sums::default(),
+            extras: RowExtras::default(),
+            oversold: ListIndex::default(),
+            blocks: Slab::default(),
+            groups: Groups::default(),
+            rerouting_groups: Interner::default(),
+            monitors: Monitors::default(),
+            store_records: StoreRecords::default(),
+            store_spellings: StoreSpellings::default(),
+            stocktakes: Stocktakes::default(),
+            undo: UndoLog::default(),
+        }
+    }
+
+    #[inline]
+    pub(crate) const fn rules(&self) -> Rules {
+        Rules::for_version(self.clock.model_version)
+    }
+
+    pub(crate) fn row_names(&self, ix: RowSlot) -> RowNames {
+        rows::names(self.rows.get(ix), &self.stores, &self.items)
+    }
+
+    pub(crate) fn hold_digest(&self, hold: &Hold) -> u128 {
+        hold.digest(|row| self.row_names(row))
+    }
+
+    pub(crate) fn transfer_digest(&self, transfer: &Transfer) -> u128 {
+        transfer.digest(|row| self.row_names(row))
+    }
+
+    pub(crate) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<RowSlot> {
+        self.row_slot(store, item).filter(|&ix| !self.rows.get(ix).removed)
+    }
+
+    /// Like `find_row`, by the interned numbers of the store and the item. It is faster where they are reused for many rows.
+    #[inline]
+    pub(crate) fn find_interned_row(&self, store: u32, item: u32) -> Option<RowSlot> {
+        self.rows.find(spread(store, self.items.hash(item)), |row| {
+            (row.store, row.item) == (store, item) && !row.removed
+        })
+    }
+
+    /// The slot of a row, even if the row has been removed.
+    pub(crate) fn row_slot(&self, store: &StoreId, item: &ItemId) -> Option<RowSlot> {
+        let store = self.stores.find(store.as_str())?;
+        let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
+        self.rows.find(spread(store, hash_of(item.as_str())), is_same)
+    }
+}

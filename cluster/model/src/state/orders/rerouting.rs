@@ -1,0 +1,273 @@
+//! Decides where the unpicked units of an order go when their row is oversold or their store has closed. The list of reroutable orders and the command both
+//! use it, so an order is listed only if it would move.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::movable::{MovableUnits, Units};
+use super::ranking::Penalty;
+use crate::collections::btree::set_of;
+use crate::tables::{Hold, Order, RowSlot};
+use crate::{GroupId, Inventory, MAX_RECORDED_LINES, OrderId, Rerouting, StayReason, StoreId, TradingState};
+
+/// The slots of the rows that units leave and go to, and their number.
+type Move = (RowSlot, RowSlot, u64);
+
+impl Order {
+    /// The order's permission to move, if its progress allows that now.
+    ///
+    /// A move replaces the hold, which would void the payment of an unpaid order. The list index uses this and is not rebuilt when
+    /// the model version rises, so it must not depend on the rules.
+    pub(in crate::state) fn active_rerouting(&self, hold: &Hold) -> Option<&Rerouting> {
+        self.progress().rerouting.as_ref().filter(|_| {
+            let picked: u128 = self.progress().picks.iter().map(|line| u128::from(line.qty.get())).sum();
+            self.awaits_fulfillment()
+                && picked < hold.reserved_lines().map(|(_, qty)| u128::from(qty)).sum()
+                && (self.replacements().len() as u64) < MAX_RECORDED_LINES
+        })
+    }
+}
+
+/// The results of the searches that a list of reroutable orders has made. Orders that need the same units from the same group
+/// share one. A result can be as old as this value, so keep it for one page only.
+#[derive(Debug, Default)]
+pub struct RerouteSearches {
+    groups: BTreeMap<GroupId, GroupSearches>,
+    /// The stores, rows and kits examined since the list last reset this.
+    pub(in crate::state) work: usize,
+    /// The work after which an order's further searches are left to the next call.
+    pub(in crate::state) max_work: Option<usize>,
+    /// Whether that has happened, so that the last order is undecided.
+    pub(in crate::state) is_interrupted: bool,
+}
+
+#[derive(Debug)]
+struct GroupSearches {
+    stores: Vec<u32>,
+    /// Whether anything can move, by a bundle's items and units and by whether it may be split. The bundle's own store makes no
+    /// difference, because an oversold row offers nothing to any order.
+    results: BTreeMap<(Vec<(u32, u64)>, bool), bool>,
+}
+
+impl RerouteSearches {
+    /// Whether [`Inventory::rerouted_lines`] has a result. That depends on neither the order of the stores nor earlier moves,
+    /// because the first move settles it.
+    pub(in crate::state) fn would_move(&mut self, inventory: &Inventory, order: &Order, hold: &Hold) -> bool {
+        let Self { groups, work, max_work, is_interrupted } = self;
+        let Some((rerouting, short)) = inventory.rows_to_leave(order, hold) else { return false };
+        let GroupSearches { stores, results } = groups.entry(rerouting.group.clone()).or_insert_with(|| {
+            *work += inventory.group(&rerouting.group).map_or(0, <[_]>::len);
+            GroupSearches { stores: inventory.live_stores(&rerouting.group), results: BTreeMap::new() }
+        });
+        let open: Units = hold.reserved_lines().collect();
+        let movable = MovableUnits::of(inventory, order, hold, work);
+        for row in short {
+            let bundle = movable.bundle(row, &open, work);
+            if bundle.is_empty() {
+                continue;
+            }
+            let items = bundle.iter().map(|&(row, qty)| (inventory.rows.get(row).item, qty)).collect();
+            let known = results.len();
+            let can_move = *results.entry((items, rerouting.allow_split)).or_insert_with(|| {
+                let offer = |from, store| {
+                    *work += 1;
+                    inventory.offer(from, store, (&open, &open), &Units::new())
+                };
+                let shared = rerouting.allow_split.then(|| inventory.oversold_by(row));
+                !Inventory::moves(&bundle, shared, stores, offer).is_empty()
+            });
+            // Stopping only after a new result lets every call make progress.
+            *is_interrupted =
+                !can_move && results.len() > known && max_work.is_some_and(|most| *work >= most);
+            if can_move || *is_interrupted {
+                return can_move;
+            }
+        }
+        false
+    }
+}
+
+impl Inventory {
+    /// The open units of `order` after rerouting, or `None` if nothing may or can move.
+    pub(crate) fn rerouted_lines(&self, order: &Order, hold: &Hold) -> Option<Units> {
+        let (rerouting, short) = self.rows_to_leave(order, hold)?;
+        let before: Units = hold.reserved_lines().collect();
+        let movable = MovableUnits::of(self, order, hold, &mut 0);
+        let missing = Vec::from_iter(short.into_iter().map(|row| (row, self.oversold_by(row))));
+        let after = self.moved_lines(rerouting, &movable, (&before, before.clone()), &missing, &Units::new());
+        debug_assert_eq!(after != before, RerouteSearches::default().would_move(self, order, hold));
+        (after != before).then_some(after)
+    }
+
+    /// Moves as many as possible of the wanted lines that have `missing` units. Of the wanted units, those `before` are reserved
+    /// already. The `overdue` units of other holds count as free.
+    pub(crate) fn moved_lines(
+        &self,
+        rerouting: &Rerouting,
+        movable: &MovableUnits<'_>,
+        (before, wanted): (&Units, Units),
+        missing: &[(RowSlot, u64)],
+        overdue: &Units,
+    ) -> Units {
+        let (mut stores, mut after) = (self.live_stores(&rerouting.group), wanted);
+        for &(row, missing) in missing {
+            let bundle = movable.bundle(row, &after, &mut 0);
+            if bundle.is_empty() {
+                continue;
+            }
+            // A store that ships a part of the order anyway adds no parcel.
+            let used: BTreeSet<u32> = set_of(after.keys().map(|&row| self.rows.get(row).store));
+            stores.sort_by_cached_key(|store| !used.contains(store));
+            let offer = |from, store| self.offer(from, store, (before, &after), overdue);
+            let ranked = self.ranked_targets(&bundle, &rerouting.group, &stores, &used, offer);
+            for (from, to, qty) in
+                Self::moves(&bundle, rerouting.allow_split.then_some(missing), &ranked, offer)
+            {
+                *after.entry(from).or_default() -= qty;
+                *after.entry(to).or_default() += qty;
+            }
+            after.retain(|_, qty| *qty > 0);
+        }
+        after
+    }
+
+    /// The order's permission and its oversold rows, if it has any and may leave them.
+    fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<RowSlot>)> {
+        let (rerouting, rows) = (order.active_rerouting(hold)?, || hold.reserved_lines().map(|(row, _)| row));
+        // A silent store may have picked its lines without our knowing.
+        let is_silent =
+            |row| self.state_of_row(row) != TradingState::Closed && self.is_silent(self.store_of(row));
+        let short = Vec::from_iter(rows().filter(|&row| self.oversold_by(row) > 0 && !is_silent(row)));
+        let may_be_begun = || !order.progress().picks.is_empty() || rows().any(is_silent);
+        let stays = short.is_empty() || (!self.rules().reroutes_by_line && may_be_begun());
+        (!stays).then_some((rerouting, short))
+    }
+
+    /// The interned numbers of a group's stores that are open and not silent, in order of preference.
+    pub(crate) fn live_stores(&self, group: &GroupId) -> Vec<u32> {
+        self.group(group).unwrap_or_default().iter().filter_map(|store| self.live_store(store)).collect()
+    }
+
+    fn live_store(&self, store: &StoreId) -> Option<u32> {
+        let number = self.stores.find(store.as_str()).filter(|_| !self.is_silent(store))?;
+        (self.store_records.state(number) == TradingState::Open).then_some(number)
+    }
+
+    /// Whether a store of `group` may offer a unit of the item of the row `from`. It may if finding out would examine more than
+    /// `most` stores.
+    pub(in crate::state) fn may_have_target(&self, from: RowSlot, group: &GroupId, most: usize) -> bool {
+        let Some(group) = self.groups.get(group) else { return false };
+        let (stores, none) = (self.rows.supply().stores(Some(self.rows.get(from).item)), &Units::new());
+        let offer =
+            |position: usize| self.offer(from, self.live_store(&group.stores[position])?, (none, none), none);
+        stores.len().min(group.stores.len()) > most
+            || self.members_among(group, stores).filter_map(offer).any(|(_, free)| free > 0)
+    }
+
+    /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.
+    fn ranked_targets(
+        &self,
+        bundle: &[(RowSlot, u64)],
+        group: &GroupId,
+        stores: &[u32],
+        used: &BTreeSet<u32>,
+        offer: impl Fn(RowSlot, u32) -> Option<(RowSlot, u64)>,
+    ) -> Vec<u32> {
+        let strategy = self.strategy_of(group);
+        let mut ranked = Vec::from_iter(stores.iter().filter_map(|&store| {
+            let penalties = bundle.iter().map(|&(from, qty)| {
+                let (to, free) = offer(from, store).filter(|&(_, free)| free > 0)?;
+                Some(self.penalty(strategy, to, free, qty))
+            });
+            Some(((!used.contains(&store), penalties.sum::<Option<Penalty>>()?), store))
+        }));
+        ranked.sort_by_key(|&(rank, _)| rank);
+        ranked.into_iter().map(|(_, store)| store).collect()
+    }
+
+    /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out the `shared` units
+    /// that its row lacks.
+    fn moves(
+        bundle: &[(RowSlot, u64)],
+        shared: Option<u64>,
+        stores: &[u32],
+        mut offer: impl FnMut(RowSlot, u32) -> Option<(RowSlot, u64)>,
+    ) -> Vec<Move> {
+        let whole = stores.iter().find_map(|&store| {
+            let moves = bundle.iter().map(|&(from, qty)| {
+                offer(from, store).filter(|&(_, free)| free >= qty).map(|(to, _)| (from, to, qty))
+            });
+            moves.collect::<Option<Vec<_>>>()
+        });
+        match (whole, bundle, shared) {
+            (Some(moves), ..) => moves,
+            (None, &[(row, qty)], Some(shared)) => {
+                let mut missing = qty.min(shared);
+                let share = |(to, free): (RowSlot, u64)| {
+                    let taken = free.min(missing);
+                    missing -= taken;
+                    (taken > 0).then_some((row, to, taken))
+                };
+                stores.iter().filter_map(|&store| offer(row, store)).filter_map(share).collect()
+            }
+            (None, ..) => Vec::new(),
+        }
+    }
+
+    /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.
+    fn offer(
+        &self,
+        from: RowSlot,
+        store: u32,
+        (before, after): (&Units, &Units),
+        overdue: &Units,
+    ) -> Option<(RowSlot, u64)> {
+        let to = self.find_interned_row(store, self.rows.get(from).item)?;
+        let (row, units) = (self.rows.get(to), |lines: &Units| lines.get(&to).copied().unwrap_or(0));
+        let on_shelf = row.sendable().saturating_add_unsigned(units(overdue));
+        let free = on_shelf.max(0).unsigned_abs().saturating_sub(units(after).saturating_sub(units(before)));
+        (to != from && !row.retired && !self.is_row_stopped(to)).then_some((to, free))
+    }
+
+    /// Why an open order still has units in `store`, which has closed. Orders that are examined together share `searches`.
+    #[must_use]
+    pub fn stay_reason(
+        &self,
+        order: OrderId,
+        store: &StoreId,
+        searches: &mut RerouteSearches,
+    ) -> Option<StayReason> {
+        let order = self.orders.get(self.orders.find(order)?);
+        let hold = self.holds.get(self.holds.find(order.hold)?);
+        let open: Units = hold.reserved_lines().collect();
+        let rows = Vec::from_iter(open.keys().copied().filter(|&row| self.store_of(row) == store));
+        let movable = MovableUnits::of(self, order, hold, &mut 0);
+        Some(if rows.is_empty() {
+            return None;
+        } else if order.progress().rerouting.is_none() {
+            StayReason::NotReroutable
+        } else if !order.awaits_fulfillment() {
+            StayReason::Unpaid
+        } else if rows.iter().all(|&row| movable.bundle(row, &open, &mut 0).is_empty()) {
+            StayReason::Picked
+        } else if searches.would_move(self, order, hold) {
+            StayReason::AwaitingReroute
+        } else if rows.iter().any(|&row| self.is_row_stopped(row)) {
+            StayReason::SaleStopped
+        } else {
+            StayReason::NoStock
+        })
+    }
+
+    /// The units that a row cannot supply. A closed store supplies none.
+    fn oversold_by(&self, ix: RowSlot) -> u64 {
+        if self.state_of_row(ix) == TradingState::Closed {
+            return u64::MAX;
+        }
+        let row = self.rows.get(ix);
+        row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
+    }
+
+    pub(super) fn store_of(&self, row: RowSlot) -> &StoreId {
+        self.stores.text(self.rows.get(row).store)
+    }
+}

@@ -1,0 +1,28 @@
+//! Reads the supply index for a group.
+
+use crate::Inventory;
+use crate::tables::catalog::Components;
+use crate::tables::groups::Group;
+use crate::tables::rows::supply::StoreSet;
+
+/// Sourcing narrows a group if it has this many stores for each that has supply. With more supply, an early store usually has it.
+pub const NARROWING_RATIO: usize = 2;
+
+impl Inventory {
+    /// The component that the fewest stores have to sell, or `None` if no store has ever had it.
+    pub(crate) fn scarcest_component(&self, kit: &Components) -> Option<u32> {
+        let items = kit.iter().map(|(item, _)| self.items.find(item.as_str()));
+        items.min_by_key(|&item| self.rows.supply().stores(item).len()).flatten()
+    }
+
+    /// The positions in `group` of those of its stores that are among `stores`, in any order. It walks the smaller of the two.
+    pub(crate) fn members_among(&self, group: &Group, stores: &StoreSet) -> impl Iterator<Item = usize> {
+        let (of_set, of_group) =
+            if stores.len() < group.stores.len() { (stores.len(), 0) } else { (0, group.stores.len()) };
+        let position = |store| group.position(self.stores.text(store), self.stores.hash(store));
+        let is_among = |&position: &usize| {
+            self.stores.find(group.stores[position].as_str()).is_some_and(|store| stores.contains(store))
+        };
+        stores.iter().take(of_set).filter_map(position).chain((0..of_group).filter(is_among))
+    }
+}

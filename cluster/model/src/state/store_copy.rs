@@ -1,0 +1,133 @@
+//! The reads with which a node keeps a device's copy of one store current. None depends on the size of the chain.
+
+use crate::tables::Hold;
+use crate::{
+    CatalogItem, HoldId, HoldKind, HoldView, Inventory, ItemId, OrderId, OrderView, Scan, StoreId,
+    TransferId, TransferStatus, TransferView,
+};
+
+impl Inventory {
+    /// The number of a store's rows.
+    #[must_use]
+    pub fn store_row_count(&self, store: &StoreId) -> usize {
+        self.stores.find(store.as_str()).map_or(0, |store| self.rows.of_store(store).len())
+    }
+
+    /// The items whose rows have moved or been removed after the record `since`, among `limit` of the store's rows from the position
+    /// `from` on. Each comes with whether orders are committed on it. Also returns the position at which to continue, if any.
+    #[must_use]
+    pub fn rows_changed_since(
+        &self,
+        store: &StoreId,
+        since: crate::Seq,
+        from: usize,
+        limit: usize,
+    ) -> (Vec<(ItemId, bool)>, Option<usize>) {
+        let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
+        let changed =
+            roster.iter().skip(from).take(limit).filter(|&&ix| self.rows.get(ix).last_seq > since.0);
+        let items = changed
+            .map(|&ix| (self.items.text(self.rows.get(ix).item).clone(), self.extras.get(ix).committed > 0));
+        (items.collect(), Some(from + limit).filter(|&next| next < roster.len()))
+    }
+
+    /// An order, if it has committed units in `store`.
+    #[must_use]
+    pub fn order_to_fulfil(&self, store: &StoreId, id: OrderId) -> Option<OrderView> {
+        let order = self.orders.get(self.orders.find(id)?);
+        let hold = self.holds.get(self.holds.find(order.hold)?);
+        (order.is_cleared_to_leave() && self.reserves_in(store, hold)).then(|| self.order_view(order))
+    }
+
+    /// A hold, if it blocks units in `store`.
+    #[must_use]
+    pub fn open_block(&self, store: &StoreId, id: HoldId) -> Option<HoldView> {
+        let hold = self.holds.get(self.holds.find(id)?);
+        (hold.kind == HoldKind::Block && self.reserves_in(store, hold)).then(|| self.hold_view(hold))
+    }
+
+    /// Whether a hold is a block, or is no longer in memory and may have been one.
+    #[must_use]
+    pub fn may_be_block(&self, id: HoldId) -> bool {
+        self.holds.find(id).is_none_or(|ix| self.holds.get(ix).kind == HoldKind::Block)
+    }
+
+    /// A transfer and its cursor in [`Self::scan_transfers`], if it has goods in transit to `store`.
+    #[must_use]
+    pub fn transfer_to(&self, store: &StoreId, id: TransferId) -> Option<(u64, TransferView)> {
+        let transfer = self.transfers.get(self.transfers.find(id)?);
+        let view = self.transfer_view(transfer);
+        let is_in_transit = view.status == TransferStatus::Shipped && !view.is_request();
+        (is_in_transit && view.to == *store).then_some((transfer.made_seq, view))
+    }
+
+    /// The last movement and the units on hand of each row that a store has had, among `limit` of them from the position `from` on.
+    /// The rows of an item's aliases are listed with the item. Also returns the position at which to continue, if any.
+    #[must_use]
+    pub fn row_heads(
+        &self,
+        store: &StoreId,
+        from: usize,
+        limit: usize,
+    ) -> Scan<(ItemId, Vec<(crate::Seq, i64)>)> {
+        let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
+        let of_item = |(position, &slot): (usize, &crate::tables::slots::RowSlot)| {
+            let ids = self.ids_of(self.items.text(self.rows.get(slot).item));
+            let slots = Vec::from_iter(ids.iter().filter_map(|id| self.row_slot(store, id)));
+            let heads =
+                slots.iter().map(|&ix| (crate::Seq(self.rows.get(ix).last_seq), self.rows.get(ix).on_hand()));
+            // The item's oldest slot keeps its position through a merge.
+            (slots.iter().min() == Some(&slot))
+                .then(|| (position as u64 + 1, (ids[0].clone(), heads.collect())))
+        };
+        let end = from.saturating_add(limit);
+        let items = roster.iter().enumerate().take(end).skip(from).filter_map(of_item);
+        Scan::new(items.collect(), (end < roster.len()).then_some(end as u64))
+    }
+
+    /// The units that other stores have shipped to a row and that have not arrived, including blocked ones.
+    #[must_use]
+    pub fn shipped_to(&self, store: &StoreId, item: &ItemId) -> i64 {
+        let row = self.row_slot(store, item).filter(|&row| self.transfers.in_transit_on(row) > 0);
+        let Some(row) = row else { return 0 };
+        let open = self.open_transfers_on(row).map(|ix| self.transfers.get(ix));
+        let shipped = open.filter(|transfer| transfer.to == row && !transfer.is_delivery());
+        shipped.fold(0, |sum: i64, transfer| sum.saturating_add_unsigned(transfer.in_transit()))
+    }
+
+    /// The stores that have a record or have ever had a row, in no particular order.
+    pub fn past_and_present_stores(&self) -> impl Iterator<Item = &StoreId> {
+        let stores = (0_u32..).take(self.stores.len()).map(|ix| (ix, self.stores.text(ix)));
+        stores
+            .filter(|&(ix, store)| !self.rows.roster(ix).is_empty() || self.store_record(store).is_some())
+            .map(|(_, store)| store)
+    }
+
+    fn reserves_in(&self, store: &StoreId, hold: &Hold) -> bool {
+        hold.reserved_lines().any(|(row, _)| self.stores.text(self.rows.get(row).store) == store)
+    }
+
+    /// The number of the catalog's changes from model version 8 on.
+    #[must_use]
+    pub fn catalog_revision(&self) -> u64 {
+        self.catalog.revisions.latest()
+    }
+
+    /// The catalog entries among the `limit` slots that follow the slot `after`.
+    #[must_use]
+    pub fn scan_catalog(&self, after: Option<u64>, limit: usize) -> Scan<CatalogItem> {
+        let start = after.map_or(0, |after| after.saturating_add(1));
+        let end = start.saturating_add(limit.max(1) as u64).min(self.catalog.slot_count());
+        let entry = |slot| Some((slot, self.catalog.entry(u32::try_from(slot).ok()?)?.view()?));
+        Scan::new(
+            (start..end).filter_map(entry).collect(),
+            (end < self.catalog.slot_count()).then(|| end - 1),
+        )
+    }
+
+    /// The items whose entries were put or deleted after `revision`, each with the revision of its last change, in that order.
+    pub fn catalog_changes(&self, revision: u64) -> impl Iterator<Item = (u64, ItemId)> {
+        let changes = self.catalog.revisions.after(revision);
+        changes.filter_map(|(revision, slot)| Some((revision, self.catalog.entry(slot)?.item())))
+    }
+}

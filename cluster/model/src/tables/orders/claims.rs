@@ -1,0 +1,85 @@
+//! For each row, the queue of open orders that claim its goods. Reads use it to tell which orders wait.
+//!
+//! It is an index: it follows from the orders and their holds, decides no outcome, and is rebuilt on restore. Holds without an
+//! order are left out, so that a plain reservation pays nothing for it.
+
+use std::collections::BTreeMap;
+
+use smallvec::SmallVec;
+
+use crate::collections::sum_tree::SumTree;
+use crate::tables::{OrderSlot, RowSlot};
+
+/// An order's open units on one row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct RowClaim {
+    pub row: RowSlot,
+    /// The order's place in the row's queue.
+    pub place: u64,
+    /// Whether the order is neither paid nor committed.
+    pub is_unpaid: bool,
+    pub reserved: u64,
+    /// The reserved units that are not set aside yet. Picked units have their goods, so they are ahead of the queue.
+    pub unpicked: u64,
+}
+
+pub type RowClaims = SmallVec<RowClaim, 1>;
+
+#[derive(Default)]
+pub struct Claims {
+    /// The unpicked units, by row, then the committed before the unpaid ones, and then by the order's place in the queue.
+    queue: SumTree<(RowSlot, bool, u64)>,
+    /// By order slot, its claims.
+    of_order: BTreeMap<OrderSlot, RowClaims>,
+    /// By row, the units that orders reserve.
+    totals: BTreeMap<RowSlot, u64>,
+}
+
+impl Claims {
+    /// Replaces the claims of the order in slot `order`.
+    pub fn set(&mut self, order: OrderSlot, claims: RowClaims) {
+        if self.of_order.get(&order) == Some(&claims) {
+            return;
+        }
+        self.remove(order);
+        for claim in &claims {
+            self.queue.update((claim.row, claim.is_unpaid, claim.place), |_| claim.unpicked.into());
+            *self.totals.entry(claim.row).or_default() += claim.reserved;
+        }
+        if !claims.is_empty() {
+            self.of_order.insert(order, claims);
+        }
+    }
+
+    pub fn remove(&mut self, order: OrderSlot) {
+        let Some(claims) = self.of_order.remove(&order) else { return };
+        for claim in claims {
+            self.queue.update((claim.row, claim.is_unpaid, claim.place), |_| 0);
+            match self.totals.get_mut(&claim.row) {
+                Some(total) if *total > claim.reserved => *total -= claim.reserved,
+                _ => _ = self.totals.remove(&claim.row),
+            }
+        }
+    }
+
+    /// The units of a row that orders reserve.
+    pub fn total(&self, row: RowSlot) -> u64 {
+        self.totals.get(&row).copied().unwrap_or_default()
+    }
+
+    /// The unpicked units of the claims on its row that are behind `claim`. With `committed_first`, all unpaid units are behind all
+    /// committed ones.
+    pub fn behind(&self, claim: &RowClaim, committed_first: bool) -> u64 {
+        let through =
+            |is_unpaid, place| self.queue.prefix_sum(|other| other <= (claim.row, is_unpaid, place));
+        let behind = if committed_first {
+            through(true, u64::MAX) - through(claim.is_unpaid, claim.place)
+        } else {
+            [false, true]
+                .map(|is_unpaid| through(is_unpaid, u64::MAX) - through(is_unpaid, claim.place))
+                .iter()
+                .sum()
+        };
+        u64::try_from(behind).unwrap_or(u64::MAX)
+    }
+}

@@ -1,0 +1,425 @@
+//! The table of orders: those that await payment or fulfillment, and ended ones until their retention window is over.
+//!
+//! The order and expiry commands change it. This file has the stored order.
+
+pub mod accounts;
+pub mod attempts;
+pub mod claims;
+pub mod held;
+pub mod rare;
+mod table;
+mod unpaid;
+
+use std::sync::LazyLock;
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
+
+use self::rare::Rare;
+pub use self::table::Orders;
+use super::catalog::Components;
+use super::digest::DigestInput;
+use super::{DigestKind, Hold, RowSlot, digest};
+use crate::codec::tagged::tagged;
+use crate::collections::slab::Identified;
+use crate::types::stores::reporter::PackedReports;
+use crate::version::Rules;
+use crate::{
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
+    OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
+    RefundKey, Refusal, Return, Seq, StoreId, UtcMillis, codec,
+};
+
+/// A payment and the sequence number of its most recent event.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderPayment {
+    pub payment: Payment,
+    pub seq: u64,
+}
+
+/// A stored order. Its owner, lines and deadline are stored in its hold.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Order {
+    pub id: OrderId,
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
+    pub content: u64,
+    pub reference: Option<Reference>,
+    /// The order's current hold, which is retained as long as the order.
+    pub hold: HoldId,
+    pub status: OrderStatus,
+    /// Payments in the order in which they were first reported.
+    pub payments: Vec<OrderPayment>,
+    /// The sequence number of the `Placed` event. It is unique, so it gives the creation order.
+    pub made_seq: u64,
+    /// The sequence number of the event that set the current status.
+    pub status_seq: u64,
+    /// The start of the order's retention window, or `None` while it awaits payment or fulfillment.
+    pub ended_at: Option<ClusterTime>,
+    /// `None` for an immediate order without returns. A snapshot stores this apart from the order, whose encoding predates it.
+    #[serde(skip)]
+    pub detail: Option<Box<OrderDetail>>,
+    /// Stored apart in the same way.
+    #[serde(skip)]
+    pub extension: Option<Box<OrderExtension>>,
+    #[serde(skip)]
+    pub tagged: OrderTags,
+}
+
+/// The fields that an order gains in model version 7.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderExtension {
+    /// Every request that replaced the order's lines. A replaced hold cannot identify a retry: retention may drop it while the order
+    /// is open, and a request that changes nothing creates none.
+    pub replacements: Vec<Replacement>,
+    pub refund_keys: Vec<RefundKey>,
+    /// The hash of a request that cancelled the order before payment, if it had a refund id or an amount. No refund records it.
+    pub cancellation: Option<u64>,
+    pub created_at: Option<UtcMillis>,
+    pub paid_at: Option<UtcMillis>,
+    /// The order's place in the queues for its rows' goods: the sequence number at which it claimed them.
+    pub place: Option<u64>,
+    /// The rows that the order claimed later, or on which holds without an order are ahead of it. Sorted by row.
+    pub row_places: Vec<RowPlace>,
+    pub progress: Option<Box<OrderProgress>>,
+}
+
+tagged! {
+    /// The fields of a stored order from model version 8 on.
+    pub struct OrderTags {
+        /// One less than the order's version.
+        1 => pub changes: u64,
+        /// The refunds that were due when their payment was charged back, and have not been paid.
+        2 => pub withdrawn: Vec<Owed>,
+        /// The payments whose rest goes back once their refunds without an amount are paid.
+        3 => pub rests_owed: Vec<PaymentId>,
+        /// The kits as they were ordered.
+        4 => pub kits: Vec<(ItemId, Components)>,
+        /// Whether a hand-over was taken back after its units had been returned.
+        5 => pub has_early_returns: bool,
+        /// Whether paid units were cancelled without an amount. Their refund does not show that once it has been given one.
+        6 => pub was_unpriced: bool,
+        /// Whether the order may be rerouted and has recorded `kits` since it was placed, so that its other lines are loose items.
+        7 => pub records_all_kits: bool,
+        /// What stores have packed in place of ordered units, if the order may be rerouted. Those goods stay even without a pick.
+        8 => pub substitutes: Vec<Line>,
+        /// The reports of its hand-overs and returns.
+        9 => pub reports: PackedReports,
+        10 => pub rare: Rare,
+    }
+}
+
+/// Where an order stands in the queue for one row's goods.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowPlace {
+    pub row: RowSlot,
+    /// The sequence number at which the order claimed the goods. No two orders have the same on one row.
+    pub place: u64,
+    /// If the order had to wait then, the units that holds without an order reserved.
+    pub holds_ahead: u64,
+}
+
+/// A request that replaced an order's lines, and the sequence number of its reply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Replacement {
+    pub hold: HoldId,
+    pub content: u64,
+    pub seq: Seq,
+}
+
+impl Identified for Order {
+    fn uuid(&self) -> Uuid {
+        self.id.uuid()
+    }
+}
+
+impl Order {
+    pub fn payment(&self, id: &PaymentId) -> Option<&OrderPayment> {
+        self.payments.iter().find(|known| known.payment.id == *id)
+    }
+
+    /// Ends the order with `status` at time `now`. `seq` is the event that records the change.
+    pub fn set_status(&mut self, status: OrderStatus, now: ClusterTime, seq: Seq) {
+        self.status = status;
+        self.status_seq = seq.0;
+        self.ended_at = Some(now);
+    }
+
+    /// Adds a payment, or replaces the one with the same id.
+    pub fn upsert_payment(&mut self, payment: Payment, seq: Seq) {
+        let kept = OrderPayment { payment, seq: seq.0 };
+        match self.payments.iter_mut().find(|known| known.payment.id == kept.payment.id) {
+            Some(known) => *known = kept,
+            None => self.payments.push(kept),
+        }
+    }
+
+    /// Builds the public view of the order from that of its hold.
+    pub fn view(&self, hold: crate::HoldView, rules: Rules) -> crate::OrderView {
+        let mut payments: Vec<Payment> = self.payments.iter().map(|known| known.payment.clone()).collect();
+        let mut detail = self.detail.clone();
+        if let Some(extension) = &self.extension {
+            let shown = detail.get_or_insert_default();
+            shown.refund_keys.clone_from(&extension.refund_keys);
+            shown.progress.clone_from(&extension.progress);
+            (shown.created_at, shown.paid_at) = (extension.created_at, extension.paid_at);
+        }
+        if rules.order_versions {
+            let shown = detail.get_or_insert_default();
+            shown.tagged.version = Some(self.version());
+            shown.tagged.reported.clone_from(&self.tagged.rare.reported);
+            shown.tagged.refund_causes.clone_from(&self.tagged.rare.refund_causes);
+            shown.tagged.weights.clone_from(&self.tagged.rare.weights);
+            shown.tagged.uncaptured.clone_from(&self.tagged.rare.uncaptured);
+            shown.tagged.revoked.clone_from(&self.tagged.rare.revoked);
+            shown.tagged.is_withheld = self.tagged.rare.is_withheld && self.awaits_fulfillment();
+            shown.tagged.lacks_payment = !self.tagged.rare.revoked.is_empty() && !self.is_captured();
+            // An immediate order keeps the time, because that is when its goods were sold.
+            shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
+            self.show_accounts(&mut payments, shown);
+            if rules.refunds_follow_provider {
+                shown.tagged.replaced_refunds = self.replaced_refunds();
+            }
+        }
+        crate::OrderView {
+            order: self.id,
+            status: self.status,
+            reference: self.reference.clone(),
+            hold,
+            payments,
+            detail,
+        }
+    }
+
+    /// The number of payments in `state`.
+    pub fn count(&self, state: PaymentState) -> usize {
+        self.payments.iter().filter(|known| known.payment.state == state).count()
+    }
+
+    pub const fn version(&self) -> u64 {
+        self.tagged.changes + 1
+    }
+
+    pub fn is_refund_due(&self) -> bool {
+        let due = self.refunds().iter().filter(|refund| refund.is_due()).count();
+        self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len() + self.suspended_count()
+    }
+
+    /// Whether somebody has to act on a due refund. One of an open order's authorization waits for the capture.
+    pub fn has_refund_to_pay(&self) -> bool {
+        let is_waiting = || !self.is_undone() && !self.tagged.rare.uncaptured.is_empty();
+        let has_payable = || {
+            let captured = self.refunds().iter().filter(|it| it.is_due() && !self.is_uncaptured(&it.payment));
+            let payments = self.payments.iter().map(|known| Owed::Payment(known.payment.id.clone()));
+            payments.chain(captured.map(|it| Owed::Refund(it.id.clone()))).any(|owed| self.is_payable(&owed))
+        };
+        self.is_refund_due() && (!is_waiting() || has_payable())
+    }
+
+    /// Whether the order has ended, and none of its goods have left with it.
+    pub const fn is_undone(&self) -> bool {
+        matches!(self.status, OrderStatus::Cancelled | OrderStatus::Expired)
+    }
+
+    pub fn is_deferred(&self) -> bool {
+        self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
+    }
+
+    /// Whether the order has committed units.
+    pub fn awaits_fulfillment(&self) -> bool {
+        self.status == OrderStatus::Committed || (self.status == OrderStatus::Paid && self.is_deferred())
+    }
+
+    /// Whether a store may hand its committed units over.
+    pub fn is_cleared_to_leave(&self) -> bool {
+        self.awaits_fulfillment() && !self.tagged.rare.is_withheld
+    }
+
+    /// Follows a payment or a commit, which takes the place of a payment that was revoked.
+    pub fn clear_to_leave(&mut self) {
+        if self.tagged.rare.is_withheld {
+            self.tagged.rare.is_withheld = false;
+        }
+    }
+
+    /// The accepted payments that have not been charged back.
+    pub fn refundable(&self) -> impl Iterator<Item = &Payment> {
+        self.accepted().filter(|payment| !self.progress().charged_back.contains(&payment.id))
+    }
+
+    /// The accepted payments that are not deposits. There is at most one.
+    pub fn final_payments(&self) -> impl Iterator<Item = &Payment> {
+        self.accepted().filter(|payment| !self.progress().deposits.contains(&payment.id))
+    }
+
+    /// The accepted payments, oldest first.
+    pub fn accepted(&self) -> impl DoubleEndedIterator<Item = &Payment> {
+        self.payments
+            .iter()
+            .map(|known| &known.payment)
+            .filter(|payment| payment.state == PaymentState::Accepted)
+    }
+
+    /// Whether a payment has bought the order, although it may be only authorized.
+    pub fn is_paid(&self) -> bool {
+        self.final_payments().next().is_some()
+    }
+
+    /// Whether the money of that payment has arrived.
+    pub fn is_captured(&self) -> bool {
+        self.final_payments().any(|payment| !self.is_uncaptured(&payment.id))
+    }
+
+    pub fn is_uncaptured(&self, payment: &PaymentId) -> bool {
+        self.tagged.rare.if_allocated().is_some_and(|rare| rare.uncaptured.contains(payment))
+    }
+
+    pub fn is_revoked(&self, payment: &PaymentId) -> bool {
+        self.tagged.rare.revoked.contains(payment)
+    }
+
+    /// Whether the buyer has goods of this order, whose hold is `hold`, and has not paid for them.
+    pub fn is_payment_due(&self, hold: &Hold) -> bool {
+        let returned =
+            self.returns().iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
+        matches!(self.status, OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled)
+            && !self.is_captured()
+            && hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
+    }
+
+    /// See [`rare::RareFields::kept_unpaid`].
+    pub fn kept_unpaid(&self) -> Option<&(StoreId, u64)> {
+        self.tagged.rare.if_allocated()?.kept_unpaid.as_ref()
+    }
+
+    pub fn progress(&self) -> &OrderProgress {
+        static NONE: LazyLock<OrderProgress> = LazyLock::new(OrderProgress::default);
+        self.extension.as_ref().and_then(|extension| extension.progress.as_deref()).unwrap_or_else(|| &NONE)
+    }
+
+    pub fn progress_mut(&mut self) -> &mut OrderProgress {
+        self.extension.get_or_insert_default().progress.get_or_insert_default()
+    }
+
+    pub fn created_at(&self) -> Option<UtcMillis> {
+        self.extension.as_ref()?.created_at
+    }
+
+    pub fn place_on(&self, row: RowSlot) -> RowPlace {
+        let (place, rows) =
+            self.extension.as_ref().map_or((None, &[][..]), |it| (it.place, &it.row_places[..]));
+        let usual = RowPlace { row, place: place.unwrap_or(self.made_seq), holds_ahead: 0 };
+        rows.binary_search_by_key(&row, |known| known.row).map_or(usual, |position| rows[position])
+    }
+
+    pub fn fulfillments(&self) -> &[Fulfillment] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.fulfillments)
+    }
+
+    pub fn refunds(&self) -> &[Refund] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.refunds)
+    }
+
+    pub fn refund(&self, id: &RefundId) -> Option<&Refund> {
+        self.refunds().iter().find(|known| known.id == *id)
+    }
+
+    pub fn refund_mut(&mut self, id: &RefundId) -> Option<&mut Refund> {
+        self.detail.as_mut()?.refunds.iter_mut().find(|known| known.id == *id)
+    }
+
+    pub fn payment_mut(&mut self, id: &PaymentId) -> Option<&mut Payment> {
+        self.payments.iter_mut().map(|known| &mut known.payment).find(|payment| payment.id == *id)
+    }
+
+    /// Starts the retention window of an ended order again, after a change at the time `now`.
+    pub fn renew_retention(&mut self, now: ClusterTime) {
+        self.ended_at = self.ended_at.map(|_| now);
+    }
+
+    /// The content hash and the order event of a part. Refunds share their ids with cancellations that owe nothing.
+    pub fn part(&self, part: &OrderPart) -> Option<(u64, Seq)> {
+        macro_rules! find {
+            ($parts:expr, $id:expr) => {
+                $parts.iter().find(|known| known.id == *$id).map(|known| (known.content, known.seq))
+            };
+        }
+        match part {
+            OrderPart::Fulfillment(id) => find!(self.fulfillments(), id),
+            OrderPart::Return(id) => find!(self.returns(), id),
+            OrderPart::Edit(id) => find!(self.progress().edits, id),
+            OrderPart::Refund(id) => find!(self.refunds(), id).or(find!(self.progress().cancellations, id)),
+            OrderPart::Picks => None,
+        }
+    }
+
+    /// The refusal of an operation that the order's status does not allow.
+    pub const fn conflict(&self) -> Refusal {
+        Refusal::OrderConflict { order: self.id, state: self.status }
+    }
+
+    pub fn returns(&self) -> &[Return] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.returns)
+    }
+
+    pub fn replacements(&self) -> &[Replacement] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.replacements)
+    }
+
+    /// The number of lines in the order's fulfillments, refunds, returns, edits, cancellations and picks.
+    pub fn recorded_lines(&self) -> usize {
+        let fulfilled = self.fulfillments().iter().map(|part| part.lines.len());
+        let refunded = self.refunds().iter().map(|part| part.lines.len());
+        let returned = self.returns().iter().map(|part| part.lines.len());
+        fulfilled.chain(refunded).chain(returned).sum::<usize>() + self.progress().recorded_lines()
+    }
+
+    /// The start of the retention window, or `None` while the order is open, has a refund that is due or held, or is kept unpaid.
+    fn retention_start(&self) -> Option<ClusterTime> {
+        self.ended_at
+            .filter(|_| !self.is_refund_due() && !self.has_held_refund() && self.kept_unpaid().is_none())
+    }
+
+    /// The order's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
+    fn accounted_bytes(&self) -> u64 {
+        let parts =
+            self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
+        let parts = parts + self.tagged.rare.attempts.len();
+        let extension = self.extension.as_ref().map_or(0, |it| {
+            let progress = it.progress.as_ref().map_or(0, |progress| {
+                192 + progress.metadata.bytes() + 128 * (progress.edits.len() + progress.cancellations.len())
+            });
+            144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
+        });
+        let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
+        let lines = self.recorded_lines() + self.tagged.substitutes.len() + self.tagged.rare.reported.len();
+        (384 + kits + 256 * parts + 48 * lines + extension + self.tagged.reports.bytes()) as u64
+    }
+
+    /// The order's contribution to the digest: one hash for the order and one for each payment.
+    pub fn digest(&self) -> u128 {
+        let id = self.id.uuid().as_u128();
+        let text = |text: &str| xxh3_128(text.as_bytes());
+        let head = DigestInput::new()
+            .wide(id)
+            .wide(self.reference.as_ref().map_or(0, |reference| text(reference.as_str())))
+            .wide(self.hold.uuid().as_u128())
+            .optional(self.ended_at.map(|at| at.0))
+            .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
+            .hash(DigestKind::Order)
+            .wrapping_add(digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any()));
+        let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
+        let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
+        let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
+        let head =
+            head.wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::OrderExtension, &bytes)));
+        (0_u64..).zip(&self.payments).fold(head, |sum, (place, OrderPayment { payment, seq })| {
+            let (amount, currency) = payment
+                .amount
+                .map_or((None, 0), |amount| (Some(amount.minor_units()), text(amount.currency().as_str())));
+            let mut bytes = DigestInput::new();
+            bytes.wide(id).wide(text(payment.id.as_str())).wide(currency).optional(amount);
+            sum.wrapping_add(bytes.numbers(&[place, payment.state as u64, *seq]).hash(DigestKind::Payment))
+        })
+    }
+}

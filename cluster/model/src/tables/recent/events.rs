@@ -1,0 +1,184 @@
+//! A store event whose booking may have to change: it waits for its document, it is voided, or it is a void. The state keeps only
+//! the id of any other event.
+
+use serde::{Deserialize, Serialize};
+
+use crate::tables::RowSlot;
+use crate::{
+    Actor, ArchiveId, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason, Reference,
+    Seq, StoreId, TransferId, UtcMillis, notice_id,
+};
+
+/// The most voids that can follow one another, each voiding the last. It bounds the work of one, and ends a circle of them.
+pub const MAX_VOID_CHAIN: usize = 16;
+
+/// What a store has reported, with its codes and kits resolved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    pub store: StoreId,
+    pub event: Option<EventId>,
+    pub occurred_at: Option<UtcMillis>,
+    pub what: EventKind,
+    pub goods: Vec<(ItemId, Quantity)>,
+    pub actor: Option<Actor>,
+    pub reason: Option<Reason>,
+    pub reference: Option<Reference>,
+    pub reporter: Sender,
+    /// Whether `store` is only where the units of a return had left, because the shop did not say where they came back.
+    pub is_store_assumed: bool,
+}
+
+impl Report {
+    pub fn stated_store(&self) -> Option<&StoreId> {
+        (!self.is_store_assumed).then_some(&self.store)
+    }
+
+    pub fn is_rung_up(&self) -> bool {
+        self.reporter == Sender::Till
+    }
+}
+
+/// Who has linked goods to an order. Different reporters may describe the same goods.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Sender {
+    /// A caller that names its document, if any, by id.
+    Document,
+    /// A till, whose sale or return has the order's reference.
+    Till,
+    /// See [`crate::StoreEventKind::TakeBack`].
+    Staff,
+    /// A caller that has named its reporter.
+    Stated(crate::Reporter),
+    /// A caller that has received a delivery on a row's route without naming its reporter, as an ERP does.
+    Row,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EventKind {
+    /// With an order, a hand-over.
+    Sale(Option<OrderId>),
+    Delivery(Option<TransferId>),
+    Return(Option<OrderId>),
+    Waste(Option<HoldId>),
+    Count {
+        item: ItemId,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+        seq_is_last_seen: bool,
+    },
+    /// The voided event, and the order to which the void has left returns without their hand-over.
+    Void(u128, Option<OrderId>),
+    /// A sale for an order with this reference, which does not exist yet.
+    NamedSale(Reference),
+    Adjustment {
+        is_gain: bool,
+    },
+}
+
+impl EventKind {
+    pub fn document(&self) -> Option<ArchiveId> {
+        match *self {
+            Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
+            Self::Delivery(transfer) => transfer.map(ArchiveId::Transfer),
+            Self::Waste(block) => block.map(ArchiveId::Hold),
+            Self::Count { .. } | Self::NamedSale(_) | Self::Adjustment { .. } => None,
+        }
+    }
+}
+
+/// Units that were handed over, and that the payment of their immediate order has sold.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PrepaidLine {
+    pub row: RowSlot,
+    pub qty: u64,
+    /// The payment's movement on the row.
+    pub paid_seq: Seq,
+    pub paid_at: Option<UtcMillis>,
+    /// Whether the payment stated when it occurred.
+    pub is_dated: bool,
+    /// The sale at the time of the hand-over, once it has replaced that of the payment.
+    pub sale: Option<Original>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrackedEvent {
+    /// `None` until an event arrives that has been voided already.
+    pub report: Option<Report>,
+    /// The number of its voids that are not voided themselves. It is booked while there is none.
+    pub voids: u32,
+    /// The movements of its latest booking.
+    #[serde(with = "crate::types::ledger::reversal::with_tags")]
+    pub booked: Vec<Original>,
+    /// The records of its first booking, by which callers know it. One without an item stands for all.
+    pub first_booked: Vec<(Seq, Option<ItemId>)>,
+    /// What it has handed over for an immediate order.
+    pub handed_over: Vec<PrepaidLine>,
+    /// By row, the units of an order that it has not booked, because another [`Sender`] has.
+    pub paired: Vec<(RowSlot, u64)>,
+    /// For a void, the id that it names.
+    pub voided_id: Option<EventId>,
+    pub is_pending: bool,
+    /// Whether its conflict is over, so that a notice which is still on its way is not stored.
+    pub is_settled: bool,
+}
+
+impl TrackedEvent {
+    /// Takes the current booking as the first. `last` is the record that its response has named.
+    pub fn first_booked_until(mut self, last: Seq) -> Self {
+        let others = self.booked.iter().filter(|it| it.seq < last);
+        self.first_booked = others.map(|it| (it.seq, Some(it.row.item.clone()))).collect();
+        self.first_booked.extend(self.booked.first().map(|_| (last, None)));
+        self
+    }
+
+    /// Whether only its voids have arrived.
+    pub fn is_awaited(&self) -> bool {
+        self.report.is_none() && self.booked.is_empty()
+    }
+
+    /// The event's store, unless only its voids have arrived.
+    pub fn store(&self) -> Option<&StoreId> {
+        self.report.as_ref().map(|it| &it.store).or_else(|| self.booked.first().map(|it| &it.row.store))
+    }
+
+    pub fn lines(&self) -> usize {
+        self.report.as_ref().map_or(0, |report| report.goods.len()).max(1)
+    }
+
+    pub fn document(&self) -> Option<ArchiveId> {
+        self.report.as_ref()?.what.document()
+    }
+
+    /// Under model version 8, the order with whose other reports it is or may be paired.
+    pub fn pairing_order(&self) -> Option<OrderId> {
+        let report = self.report.as_ref()?;
+        match report.what {
+            EventKind::Sale(order) if report.is_rung_up() || !self.paired.is_empty() => order,
+            EventKind::Return(order) => order,
+            _ => None,
+        }
+    }
+
+    pub fn standing(&self) -> impl Iterator<Item = &Original> {
+        self.booked.iter().filter(|original| !original.is_reversed)
+    }
+
+    pub fn voided_event(&self) -> Option<u128> {
+        if let EventKind::Void(id, _) = self.report.as_ref()?.what { Some(id) } else { None }
+    }
+
+    pub fn notice(&self) -> Option<DeadLetterId> {
+        let report = self.report.as_ref()?;
+        Some(notice_id(report.store.as_str(), report.event.as_ref()?.as_str()))
+    }
+
+    /// The notice for a conflict that arises when the event is booked again. Its sender's own notice may still be in flight.
+    pub fn reinstated_notice(&self) -> Option<DeadLetterId> {
+        Some(notice_id("reinstated_conflict", &self.notice()?.to_string()))
+    }
+
+    /// The movements that are booked without a document.
+    pub fn uncovered(&self) -> impl Iterator<Item = &Original> {
+        self.standing().filter(|original| original.document.is_none())
+    }
+}
