@@ -14,21 +14,23 @@
 
 pub mod booking;
 pub mod catalog;
-pub mod cluster;
+mod cluster;
 pub mod events;
-pub mod guards;
-pub mod holds;
-pub mod merging;
-pub mod money;
+mod guards;
+mod holds;
+mod merging;
 pub mod op;
 pub mod orders;
-pub mod pairing;
-pub mod perform;
+mod pairing;
+mod payments;
+mod perform;
 pub mod receipt_notices;
-pub mod retry;
-pub mod rows;
-pub mod stocktakes;
-pub mod transfers;
+pub mod refunds;
+mod retry;
+pub mod reversals;
+mod rows;
+mod stocktakes;
+mod transfers;
 
 pub use booking::step::{Attribution, RowName, Step};
 pub use booking::success::{Decision, OutcomeRef, Success};

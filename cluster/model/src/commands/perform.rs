@@ -1,10 +1,10 @@
 //! The one path from a request to its rule.
 
+use crate::commands::booking::book::out_of_range;
 use crate::commands::op::requests::{BlockRequest, HoldRequest, OrderRequest, RefundRequest, Shipment};
 use crate::commands::op::subject::Subject;
 use crate::commands::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use crate::commands::pairing::requests::ReceiptRequest;
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::transfers::transit::conflict;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::{Action, Command, Inventory, Refusal, Request, RunId, StocktakeAction, Target};
@@ -187,7 +187,7 @@ impl Inventory {
     }
 
     #[inline]
-    fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Subject) -> Decision {
+    pub(crate) fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Subject) -> Decision {
         let Operation { ref op, by, timing, tagged } = *operation;
         match *op {
             Op::Invalid(ref refusal) => Err(refusal.clone()),

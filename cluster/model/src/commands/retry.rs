@@ -3,12 +3,14 @@
 //!
 //! An operation is identified either by an id of its caller's together with its content, or by the state that it leads to.
 
-use crate::commands::money::chargebacks::new_chargebacks;
-use crate::commands::money::held::after_release;
-use crate::commands::op::content::{Content, NewLines, Unrefunded, hash_of, refund_hash, stocktake_hash};
+use crate::commands::op::content::{
+    Content, NewLines, Unrefunded, content_hash, refund_hash, stocktake_hash,
+};
 use crate::commands::op::requests::{CancelRequest, OrderRequest, PaymentReport};
 use crate::commands::op::subject::Subject;
 use crate::commands::op::{HoldOp, Op, Operation, OrderOp, RowOp, TransferOp};
+use crate::commands::refunds::chargebacks::new_chargebacks;
+use crate::commands::refunds::held::after_release;
 use crate::commands::{OutcomeRef, Step, Success};
 use crate::tables::orders::OrderPayment;
 use crate::tables::orders::held::RefundHold;
@@ -379,7 +381,7 @@ impl Inventory {
         };
         let last = originals.last().filter(|_| originals.iter().all(|it| self.is_reversed(step, it)))?;
         let mut markers = originals.iter().filter_map(|it| self.known_event(step, reversal_id(it.seq)));
-        let (_, seq) = markers.rfind(|it| it.fingerprint == hash_of(&request.reason))?.outcome.records();
+        let (_, seq) = markers.rfind(|it| it.fingerprint == content_hash(&request.reason))?.outcome.records();
         Some(Success::unchanged(
             OutcomeRef::Row(
                 self.find_row(&last.row.store, &self.stocked_as(&last.row.store, &last.row.item))?,

@@ -1,7 +1,7 @@
 //! Sales, receipts and counts under model versions 1 and 2, which apply them as they arrive. That is wrong for late ones, but old log
 //! entries and backups replay under these rules. `facts` has the current ones.
 
-use crate::commands::rows::stock::out_of_range;
+use crate::commands::booking::book::out_of_range;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
 use crate::tables::signed;
 use crate::types::stores::fact::FactRef;

@@ -1,9 +1,9 @@
 //! Cancellations up to model version 8, which holds no refund, and up to version 7, in which a chargeback withdraws none.
 
 use super::sharing_before_accounts::{plan_refunds, plan_single_refund};
-use crate::commands::money::sharing::{Extent, RefundPlan};
 use crate::commands::op::requests::{CancelRequest, Conditions};
 use crate::commands::orders::cancellation::{CancelEffect, CancelledUnits, RefundedCancellation};
+use crate::commands::refunds::sharing::{Extent, RefundPlan};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{Order, OrderSlot};
 use crate::{Inventory, RefundId, Refusal};

@@ -1,6 +1,6 @@
 //! Checkouts and returns under model versions 5 and 6.
 
-use crate::commands::op::lines::merge;
+use crate::commands::booking::lines::merge_lines;
 use crate::commands::op::requests::{HoldRequest, Terms};
 use crate::commands::{Attribution, Step};
 use crate::tables::OrderSlot;
@@ -35,7 +35,7 @@ impl Inventory {
         lines: &[Line],
         to: Option<&StoreId>,
     ) -> Result<(), Refusal> {
-        self.check_returnable(ix, &merge(lines)?)?;
-        self.units_on_rows(&merge(&self.arriving_lines(lines, to)?)?).map(drop)
+        self.check_returnable(ix, &merge_lines(lines)?)?;
+        self.units_on_rows(&merge_lines(&self.arriving_lines(lines, to)?)?).map(drop)
     }
 }

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use crate::collections::btree::set_of;
+use crate::commands::booking::lines::{merge_lines, part_of};
 use crate::commands::op::Timing;
-use crate::commands::op::lines::{merge, part_of};
 use crate::commands::op::requests::OrderReturn;
 use crate::commands::{Attribution, Decision, Step};
 use crate::tables::recent::events::{EventKind, Report, Sender};
@@ -109,7 +109,7 @@ impl Inventory {
         let request = returned.request;
         // Units that have never left with the order are refused, even if a store has reported them.
         let has_left =
-            self.parts(self.hold_of(ix), Some(&merge(&request.lines)?), |line| line.confirmed).is_ok();
+            self.parts(self.hold_of(ix), Some(&merge_lines(&request.lines)?), |line| line.confirmed).is_ok();
         if !self.rules().returns_are_paired || !has_left {
             return self.take_back(step, by, ix, returned, (&request.lines, &[]));
         }

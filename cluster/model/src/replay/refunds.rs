@@ -1,7 +1,7 @@
 //! The refunds of deposits and edits under model version 7, and their review when a cluster leaves that version.
 
 use super::sharing_before_accounts::plan_refunds;
-use crate::commands::money::sharing::Share;
+use crate::commands::refunds::sharing::PaymentShare;
 use crate::commands::{Attribution, Step};
 use crate::tables::OrderSlot;
 use crate::{Amount, Inventory, Refusal};
@@ -26,7 +26,7 @@ impl Inventory {
         &self,
         ix: OrderSlot,
         amount: Amount,
-    ) -> Result<Vec<Share>, Refusal> {
+    ) -> Result<Vec<PaymentShare>, Refusal> {
         plan_refunds(self.orders.get(ix), Some(amount), false)
     }
 

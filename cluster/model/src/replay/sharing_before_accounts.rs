@@ -1,6 +1,6 @@
 //! How model versions 5 to 7 decide the amounts of refunds. Old log entries replay under these rules; `sharing` has the current ones.
 
-use crate::commands::money::sharing::{Share, share_out, total_in};
+use crate::commands::refunds::sharing::{PaymentShare, share_out, total_in};
 use crate::tables::Order;
 use crate::{Amount, Payment, Refusal};
 
@@ -13,7 +13,7 @@ pub(super) fn plan_refunds(
     order: &Order,
     stated: Option<Amount>,
     ends_order: bool,
-) -> Result<Vec<Share>, Refusal> {
+) -> Result<Vec<PaymentShare>, Refusal> {
     let deposits = order.accepted().rev().filter(|payment| order.progress().deposits.contains(&payment.id));
     let mut payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
     let (is_shared, charged_back) = (payments.len() > 1, &order.progress().charged_back);
@@ -36,7 +36,7 @@ pub(super) fn plan_refunds(
     let has_unpriced = refunds().any(|refund| refund.amount.is_none());
     let has_priced = refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
     let rests = payments.iter().map(|payment| (payment.id.clone(), order.account(payment).rest));
-    let rests: Vec<Share> =
+    let rests: Vec<PaymentShare> =
         rests.filter(|(_, rest)| rest.is_none_or(|rest| rest.minor_units() > 0)).collect();
     let Some(paid) = first.amount else { return only(stated) };
     let remaining = total_in(&rests, paid.currency());
@@ -67,7 +67,7 @@ pub(super) fn plan_single_refund(
     order: &Order,
     stated: Option<Amount>,
     takes_all: bool,
-) -> Result<Share, Refusal> {
+) -> Result<PaymentShare, Refusal> {
     let paid = order.accepted().next().expect("a paid order has an accepted payment");
     if let (Some(remaining), Some(refund)) = (order.account(paid).rest, stated)
         && (refund.currency() != remaining.currency() || refund > remaining)

@@ -1,8 +1,8 @@
 //! How model versions 7 and 8 book a store's report of goods.
 
 use super::documents::Cover;
-use crate::commands::events::store_events::{WASTE, plain_movement};
-use crate::commands::op::lines::{merge, part_of};
+use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::commands::reversals::documents::{WASTE, plain_movement};
 use crate::commands::{Attribution, RowName, Step};
 use crate::tables::TrackedEvent;
 use crate::tables::recent::events::{EventKind, Report};
@@ -66,7 +66,8 @@ impl Inventory {
         report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
         let ((lines, paired), first, (now, _)) =
             (self.without_paired(&report), step.records.len(), self.clock.utc());
-        let merged = if lines.is_empty() && !paired.is_empty() { Default::default() } else { merge(&lines)? };
+        let merged =
+            if lines.is_empty() && !paired.is_empty() { Default::default() } else { merge_lines(&lines)? };
         let cover = match self.cover(step, &report, &merged) {
             // Its goods have been taken back for this, and must be booked.
             Err(_) if has_waited => Cover::default(),

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::collections::btree::{map_of, set_of};
 use crate::commands::Step;
-use crate::commands::op::lines::part_of;
+use crate::commands::booking::lines::part_of;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::{IndexKey, OrderSlot, RowSlot, TrackedEvent};
 use crate::{Inventory, Line, OrderId, Reference, StoreId};

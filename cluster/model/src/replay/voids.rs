@@ -1,7 +1,8 @@
 //! Voids under model version 7.
 
-use crate::commands::events::reversal::{OnReturned, irreversible};
+use crate::commands::booking::originals::irreversible;
 use crate::commands::events::voids::VOIDED;
+use crate::commands::reversals::reversal::OnReturned;
 use crate::commands::{Attribution, Step};
 use crate::wire::key::event_id;
 use crate::{Conflict, EventId, Inventory, Irreversible, Reason, ReasonCode, Refusal, StoreEvent};

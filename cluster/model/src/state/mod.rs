@@ -47,7 +47,7 @@ pub use stocktakes::{LineQuery, LineScan, PlannedCount};
 
 use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
-use crate::dedup::DedupTable;
+use crate::dedup::{DedupRecord, DedupTable};
 use crate::tables::agreements::Agreements;
 use crate::tables::api_keys::ApiKeys;
 use crate::tables::archive_tail::ArchiveTail;
@@ -196,5 +196,13 @@ impl Inventory {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)
+    }
+
+    pub(crate) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
+        self.clock.now.since(at) > window_ms
+    }
+
+    pub(crate) fn is_within_key_window(&self, key: &DedupRecord) -> bool {
+        !self.is_past_window(key.at, self.config.key_window_ms)
     }
 }

@@ -2,14 +2,13 @@
 
 use super::live_row::LiveRow;
 use super::step::{ArrivalChange, Crossing};
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::{Attribution, Step};
 use crate::tables::rows::extras::RowExtra;
 use crate::tables::{Row, RowSlot, Undo, signed};
 use crate::types::replies::detail::MovementExtension;
 use crate::{
-    Cause, Inventory, MAX_TOTAL, Movement, MovementDetail, MovementKind, ReasonCode, Record, Refusal, Seq,
-    TaggedMovement,
+    Cause, Inventory, MAX_TOTAL, Movement, MovementDetail, MovementKind, ReasonCode, Record, Refusal, RowKey,
+    Seq, TaggedMovement,
 };
 
 impl Inventory {
@@ -228,4 +227,8 @@ fn apply_movement(row: &mut Row, extra: &mut RowExtra, kind: MovementKind, qty: 
         Kind::WrittenOff => (row.adjusted, extra.blocked) = (row.adjusted - qty, extra.blocked - units),
         _ => {}
     }
+}
+
+pub fn out_of_range(row: RowKey) -> Refusal {
+    Refusal::QuantityOutOfRange { row: Some(row) }
 }

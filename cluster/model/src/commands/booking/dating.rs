@@ -7,7 +7,9 @@ use super::live_row::LiveRow;
 use crate::commands::{Attribution, Step};
 use crate::tables::{RowSlot, Undo};
 use crate::types::ledger::movement::ALREADY_COUNTED;
-use crate::{Cause, EventId, FactCause, Inventory, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis};
+use crate::{
+    Cause, CountTime, EventId, FactCause, Inventory, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis,
+};
 
 impl Inventory {
     /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
@@ -120,5 +122,61 @@ impl Inventory {
             self.tag_last(step, |tagged| tagged.corrects = Some(seq));
             self.restore_preorders(step, ix.slot(), seq);
         }
+    }
+
+    /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
+    /// it seemed to supply rest on deliveries again.
+    fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
+        let booked =
+            step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
+        let Some(supplied @ 1..) = booked.and_then(Record::movement).map(crate::Movement::supplied_preorders)
+        else {
+            return;
+        };
+        let mut extra = self.extras.get(row);
+        let most = self.transfers.due_within(row, ..).min(self.rows.get(row).shortage());
+        let preordered = (extra.preordered + supplied).min(most);
+        if std::mem::replace(&mut extra.preordered, preordered) != preordered {
+            self.set_extra(row, extra);
+            step.change_last_movement(|movement| movement.set_promises(preordered, extra.signal_basis));
+        }
+    }
+
+    /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
+    pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
+        let time = time.map(|time| self.not_in_future(time));
+        if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
+            let number = self.rows.get(ix).number.get();
+            let seq = self.clock.last_seq;
+            let owner = self.owner_of_row(ix);
+            self.recent_mut().idle_counts().set_for(owner, number, seq);
+        }
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        let row = (ix, self.row_names(ix));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, time);
+    }
+
+    /// A count that is about to become its row's latest, dated now if its own time is in the future.
+    fn not_in_future(&self, count: CountTime) -> CountTime {
+        if self.rules().clock_corrections && self.is_in_future(count) {
+            self.redated(count, self.clock.utc().0)
+        } else {
+            count
+        }
+    }
+
+    pub(crate) fn is_in_future(&self, count: CountTime) -> bool {
+        self.is_ahead(count.recorded_utc())
+    }
+
+    pub(crate) fn redated(&self, mut count: CountTime, estimate: UtcMillis) -> CountTime {
+        match &mut count {
+            // Cluster time was never wrong, so this needs no estimate.
+            CountTime::Committed { at, at_utc, .. } => *at_utc = at.to_utc(self.clock.utc().1),
+            CountTime::Stated(at) | CountTime::Placed { at, .. } | CountTime::Seen { at, .. } => {
+                *at = estimate;
+            }
+        }
+        count
     }
 }

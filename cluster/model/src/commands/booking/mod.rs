@@ -1,12 +1,18 @@
 //! What every rule uses to change the state and to report its result.
 
 mod agreed_counts;
-mod book;
+pub mod book;
 mod dating;
+mod letters;
+pub mod lines;
 mod list_upkeep;
 pub mod live_row;
+mod merged_records;
 pub mod notices;
+mod orders;
+pub mod originals;
 mod recent;
 mod run_changes;
 pub mod step;
 pub mod success;
+pub mod units;

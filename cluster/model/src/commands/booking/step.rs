@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::notices::Notice;
 use crate::dedup::{DedupRecord, StoredOutcome};
+use crate::state::Body;
 use crate::tables::arrivals::Paperwork;
 use crate::tables::rows::Number;
 use crate::tables::transfers::ItemSums;
@@ -277,6 +278,27 @@ impl Inventory {
         change(&mut sums);
         self.transfers.set_sums(item, sums);
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(sums.digest(name));
+    }
+
+    /// The newest archived version of a record. The tail is newer than anything that the leader found.
+    pub(crate) fn archived(&self, step: &Step, id: ArchiveId) -> Option<Body> {
+        Body::of(self.archive.find(id).or_else(|| step.found.get(&id))?, self.rows.slot_count())
+    }
+
+    /// An archived store event.
+    fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
+        Some(event)
+    }
+
+    /// An archived idempotency key that is within its window. A stored reply never changes, so it need not return to its table.
+    pub(crate) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        let Body::Key(key) = self.archived(step, ArchiveId::Key(id))? else { return None };
+        self.is_within_key_window(&key).then_some(key)
+    }
+
+    pub(crate) fn marked_document(&self, step: &Step, marker: u128) -> Option<ArchiveId> {
+        self.known_event(step, marker)?.outcome.refers_to()
     }
 }
 

@@ -1,6 +1,6 @@
 //! The rules for the catalog, and for the kits and codes in other commands.
 
 mod entries;
-pub mod kits;
+mod kits;
 mod launches;
 pub mod stop_sales;

@@ -5,7 +5,6 @@
 
 use crate::collections::btree::set_of;
 use crate::commands::Step;
-use crate::dedup::DedupRecord;
 use crate::state::{Body, StoredHold};
 use crate::tables::holds::BlockReason;
 use crate::tables::recent::MAX_ORDERS_PER_REFERENCE;
@@ -134,10 +133,6 @@ impl Inventory {
         true
     }
 
-    fn is_within_key_window(&self, key: &DedupRecord) -> bool {
-        !self.is_past_window(key.at, self.config.key_window_ms)
-    }
-
     /// Puts the archived holds, orders and transfers that `requests` need back into their tables.
     pub(crate) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
         let bounds = self.archive.bounds();
@@ -173,10 +168,6 @@ impl Inventory {
             .collect()
     }
 
-    pub(crate) fn marked_document(&self, step: &Step, marker: u128) -> Option<ArchiveId> {
-        self.known_event(step, marker)?.outcome.refers_to()
-    }
-
     fn put_back(&mut self, body: Body) {
         match body {
             Body::Hold(stored) if self.holds.find(stored.hold.id).is_none() => self.put_back_hold(stored),
@@ -200,23 +191,6 @@ impl Inventory {
             self.blocks.insert(block);
         }
         self.add_hold(hold);
-    }
-
-    /// The newest archived version of a record. The tail is newer than anything that the leader found.
-    fn archived(&self, step: &Step, id: ArchiveId) -> Option<Body> {
-        Body::of(self.archive.find(id).or_else(|| step.found.get(&id))?, self.rows.slot_count())
-    }
-
-    /// An archived idempotency key that is within its window. A stored reply never changes, so it need not return to its table.
-    pub(crate) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
-        let Body::Key(key) = self.archived(step, ArchiveId::Key(id))? else { return None };
-        self.is_within_key_window(&key).then_some(key)
-    }
-
-    /// An archived store event.
-    pub(crate) fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
-        let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
-        Some(event)
     }
 
     /// Keeps the reference of an order that is about to be archived.

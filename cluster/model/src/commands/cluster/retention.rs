@@ -26,10 +26,6 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
-        self.clock.now.since(at) > window_ms
-    }
-
     fn evict_key(&mut self) -> bool {
         match self.keys.oldest() {
             Some(key) if self.is_past_window(key.at, self.config.key_window_ms) => {

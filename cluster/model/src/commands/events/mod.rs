@@ -1,13 +1,9 @@
 //! The rules for store events that name a document, and for taking back mistakes.
 
-pub mod documents;
+mod fact;
 pub mod matching;
-mod merged_rows;
-mod occurrence;
-mod prepaid;
-pub mod reopening;
 mod reports;
-pub mod reversal;
-pub mod store_events;
+mod reverse;
+mod store_events;
 mod substitution;
 pub mod voids;

@@ -1,15 +1,14 @@
 //! Turns what a store has sent, or what the ledger has of it, into a [`Report`] that can be booked again later.
 
-use crate::commands::{Attribution, Step};
-use crate::tables::TrackedEvent;
+use crate::commands::Attribution;
+use crate::commands::reversals::tracking::standing_goods;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
 use crate::wire::key::event_id;
 use crate::{
-    Actor, Code, Event, EventId, FactKind, Inventory, ItemId, ItemRef, Line, Movement, MovementKind,
-    Original, Quantity, ReasonCode, ReceiptKind, Refusal, Seq, StatedCount, StoreEvent, StoreEventKind,
-    StoreId,
+    Actor, Code, Event, EventId, FactKind, Inventory, ItemId, ItemRef, Line, MovementKind, Original,
+    Quantity, ReasonCode, ReceiptKind, Refusal, StatedCount, StoreEvent, StoreEventKind, StoreId,
 };
 
 impl Report {
@@ -97,16 +96,8 @@ impl Report {
     }
 }
 
-/// The goods of those `originals` that have not been reversed.
-fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
-    let standing = originals.iter().filter(|it| !it.is_reversed);
-    standing
-        .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
-        .collect()
-}
-
 impl Inventory {
-    pub(crate) fn report_of_fact(
+    pub(super) fn report_of_fact(
         &self,
         by: Attribution<'_>,
         fact: &FactRef<'_>,
@@ -174,14 +165,6 @@ impl Inventory {
         Ok(report)
     }
 
-    /// The goods for which an event stands, whichever report has booked them.
-    pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
-        let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
-        let unbooked =
-            prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));
-        standing_goods(&event.booked).into_iter().chain(unbooked.map(|line| (line.item, line.qty))).collect()
-    }
-
     /// The item that was scanned, and what happened in units of it.
     pub(super) fn resolve_scan(
         &self,
@@ -202,15 +185,6 @@ impl Inventory {
             FactKind::Count { counted, as_of_seq } => FactKind::Count { counted: units(counted)?, as_of_seq },
         };
         Ok((found.item, kind))
-    }
-
-    /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
-    pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
-        let original = |movement: &Movement| {
-            let row = self.find_row(&movement.store, &movement.item);
-            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
-        };
-        step.moved_goods(first, last).map(original).collect()
     }
 }
 

@@ -1,20 +1,14 @@
 //! Books a store's report of goods. Its document takes as many of the units as it can, and the rest are booked without it.
 
 use super::reports::scanned_fact;
-use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::pairing::events::EventResult;
+use crate::commands::reversals::documents::plain_movement;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
-use crate::tables::recent::events::{EventKind, Report};
+use crate::tables::recent::events::Report;
 use crate::tables::recent::keys::DerivedId;
-use crate::tables::signed;
 use crate::wire::key::event_id;
-use crate::{
-    Booked, Cause, Conflict, CountLookup, FactCause, Inventory, ItemId, Line, MovementKind, Outcome,
-    ReceiptKind, Refusal, RowKey, Seq, StoreEvent, StoreEventKind, StoreId,
-};
-
-/// The reason of a waste event that states none.
-pub const WASTE: &str = "waste";
+use crate::{Booked, Conflict, Inventory, Line, Outcome, Refusal, RowKey, Seq, StoreEvent, StoreEventKind};
 
 impl Inventory {
     pub(crate) fn apply_store_event(
@@ -68,22 +62,7 @@ impl Inventory {
         Ok(Success { last, ..Success::applied(Outcome::Booked(Booked { first_seq, conflict })) })
     }
 
-    pub(crate) fn check_lookup_row(
-        &self,
-        store: &StoreId,
-        item: &ItemId,
-        lookup: Option<CountLookup>,
-    ) -> Result<(), Refusal> {
-        let row_number =
-            self.find_row(store, &self.stocked_as(store, item)).map(|ix| self.rows.get(ix).number.get());
-        if matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
-            Err(Refusal::StaleLookup)
-        } else {
-            Ok(())
-        }
-    }
-
-    pub(crate) fn book_new_report(
+    pub(super) fn book_new_report(
         &mut self,
         step: &mut Step,
         report: Report,
@@ -101,14 +80,14 @@ impl Inventory {
     }
 
     pub(crate) fn check_new_report(&self, report: &Report) -> Result<(), Refusal> {
-        self.check_hold_limits(merge(&report.lines())?.len(), None)?;
+        self.check_hold_limits(merge_lines(&report.lines())?.len(), None)?;
         self.check_report(report)
     }
 
     /// Refuses unknown items, and goods that would take a total of their row beyond the limit.
     pub(super) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
         let lines = self.without_kits(report.lines())?;
-        let merged = merge(&lines)?;
+        let merged = merge_lines(&lines)?;
         self.check_items_are_known(&merged)?;
         merged.iter().try_for_each(|MergedLine { line, qty }| {
             let (kind, qty, _) = plain_movement(&report.what, *qty);
@@ -130,21 +109,4 @@ impl Inventory {
 /// The result of an event that has only untracked goods. A booking without records would look like an early void to its own void.
 fn acknowledged() -> Success {
     Success::applied(OutcomeRef::Ticked)
-}
-
-/// The movement for units that no document covers.
-pub fn plain_movement(what: &EventKind, qty: u64) -> (MovementKind, i64, Cause) {
-    let receipt = |kind| {
-        (MovementKind::Received, signed(qty), Cause::Fact(FactCause::new(None, None, Some(kind), None)))
-    };
-    match what {
-        EventKind::Sale(_) | EventKind::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
-        EventKind::Delivery(_) => receipt(ReceiptKind::Delivery),
-        EventKind::Return(_) => receipt(ReceiptKind::Return),
-        EventKind::Adjustment { is_gain: true } => (MovementKind::Adjusted, signed(qty), Cause::Row),
-        EventKind::Adjustment { is_gain: false }
-        | EventKind::Waste(_)
-        | EventKind::Count { .. }
-        | EventKind::Void(..) => (MovementKind::Adjusted, -signed(qty), Cause::Row),
-    }
 }

@@ -4,14 +4,14 @@
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::documents::unused_id;
 use crate::commands::Step;
-use crate::commands::op::content::hash_of;
-use crate::commands::op::lines::part_of;
+use crate::commands::booking::lines::part_of;
+use crate::commands::booking::units::{Units, row_of};
+use crate::commands::op::content::content_hash;
 use crate::commands::op::requests::{Conditions, Terms};
 use crate::commands::pairing::booking::moved::Move;
 use crate::commands::pairing::file::DocumentSlot;
-use crate::commands::pairing::shares::units::{Units, row_of};
+use crate::commands::reversals::documents::unused_id;
 use crate::tables::OrderSlot;
 use crate::tables::orders::rare::Substitution;
 use crate::tables::recent::events::Report;
@@ -158,7 +158,7 @@ impl Inventory {
         });
         let hash = xxh3_128(&codec::encode(&(order, &id, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
-        let (mut by, content) = (report.by(), hash_of(&(order, hold)));
+        let (mut by, content) = (report.by(), content_hash(&(order, hold)));
         let reason = Reason::new(SUBSTITUTE).ok().filter(|_| !is_weight);
         by.reason = by.reason.or(reason.as_ref());
         // The store view of release 0.5 calls a weight a substitute.

@@ -1,11 +1,11 @@
 //! Voids. An event is booked exactly while no void stands against it, and a void stands unless it is voided itself. That holds in
 //! whatever order they arrive.
 
-use super::matching::MATCHED;
 use super::reports::scanned_fact;
-use super::reversal::irreversible;
 use crate::commands::booking::notices::{Notice, notice_cause};
+use crate::commands::booking::originals::irreversible;
 use crate::commands::op::{Op, Operation};
+use crate::commands::reversals::tracking::MATCHED;
 use crate::commands::{Attribution, Step};
 use crate::dedup::StoredOutcome;
 use crate::tables::TrackedEvent;

@@ -15,7 +15,7 @@
 
 use crate::collections::btree::map_of;
 use crate::commands::Step;
-use crate::commands::op::lines::MergedLine;
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::op::requests::Terms;
 use crate::tables::catalog::Components;
 use crate::tables::recent::Class;

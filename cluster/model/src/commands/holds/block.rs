@@ -1,10 +1,10 @@
 //! Blocked stock: holds that keep damaged, quarantined or recalled units off sale until they are released or written off.
 
 use super::ending::LinePart;
+use crate::commands::booking::book::out_of_range;
+use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::op::Timing;
-use crate::commands::op::lines::{MergedLine, merge};
 use crate::commands::op::requests::{BlockRequest, Conditions, Part};
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::holds::BlockReason;
 use crate::tables::holds::terms::HoldTerms;
@@ -21,7 +21,7 @@ impl Inventory {
         request: &BlockRequest<'_>,
     ) -> Decision {
         let (BlockRequest { hold: id, lines, reason, .. }, content) = (*request, self.content(request));
-        let merged = merge(lines)?;
+        let merged = merge_lines(lines)?;
         self.check_hold_limits(merged.len(), None)?;
         let units = self.units_on_rows(&merged)?;
         for &(row, qty) in &units {

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::allowance::Excess;
 use super::reserve::Claim;
 use crate::collections::btree::map_of;
-use crate::commands::op::lines::{LineVec, MergedLine, merge};
+use crate::commands::booking::book::out_of_range;
+use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
 use crate::commands::op::requests::Terms;
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{HoldLine, HoldSlot, RowSlot};
 use crate::{
@@ -32,8 +32,11 @@ impl Inventory {
         let launches = self.plan_launches(step, (Some(ix), None), (&[], lines), terms, Excess::Refuse)?;
         let bound = self.source(terms, lines, Some(ix), false)?;
         // An emptied cart keeps its id and its deadline.
-        let merged =
-            if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
+        let merged = if lines.is_empty() && self.rules().carts_can_be_empty {
+            LineVec::new()
+        } else {
+            merge_lines(&bound)?
+        };
         if self.reserves_exactly(ix, &merged) {
             // The same units can be more or fewer kits.
             let has_other_kits = self.names_other_kits(ix, lines);

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::collections::btree::map_of;
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::op::Timing;
-use crate::commands::op::lines::MergedLine;
 use crate::commands::op::requests::Taking;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{EndedBy, Hold, HoldLine, HoldSlot, RowSlot, signed};
@@ -110,13 +110,6 @@ impl Inventory {
             Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold }),
             None => Ok(()),
         }
-    }
-
-    /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
-    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<HoldSlot> {
-        let ix = self.holds.find(id)?;
-        self.expire_if_due(step, ix);
-        Some(ix)
     }
 
     /// Refuses a hold that belongs to an order, which only the order may change so that the two always agree. Also refuses a block,

@@ -2,8 +2,10 @@
 //! holds that it refers to or whose stock it needs.
 
 use crate::commands::{Attribution, Step};
-use crate::tables::{EndedBy, HoldSlot, Row, RowSlot, signed};
-use crate::{Cause, HoldKind, Inventory, MovementKind};
+use crate::tables::{EndedBy, HoldSlot, OrderSlot, Row, RowSlot, signed};
+use crate::{
+    Cause, HoldId, HoldKind, Inventory, MovementKind, OrderEventKind, OrderId, OrderStatus, Refusal,
+};
 
 /// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
 const SWEPT_RECORDS_PER_ENTRY: usize = 5000;
@@ -37,7 +39,7 @@ impl Inventory {
     }
 
     /// Expires a hold if it is open and overdue.
-    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
+    pub(super) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
             self.expire(step, ix);
@@ -93,6 +95,54 @@ impl Inventory {
         self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| {
             extra.unreserve(held_as, qty);
             extra.preordered = extra.preordered.min(preordered);
+        });
+    }
+
+    /// Marks an order as expired after its hold has expired.
+    fn expire_order(&mut self, step: &mut Step, id: OrderId) {
+        if let Some(ix) = self.orders.find(id) {
+            debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
+            self.set_status(ix, OrderStatus::Expired);
+            self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
+            self.refund_deposits(step, Attribution::default(), ix);
+        }
+    }
+
+    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
+    /// open.
+    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
+        let ix = self.orders.find(id)?;
+        self.expire_if_due(step, self.hold_of(ix));
+        Some(ix)
+    }
+
+    /// Refuses a hold id that is already in use.
+    pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
+        match self.find_and_expire_hold(step, id) {
+            Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
+            None => Ok(()),
+        }
+    }
+
+    /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
+    pub(crate) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<HoldSlot> {
+        let ix = self.holds.find(id)?;
+        self.expire_if_due(step, ix);
+        Some(ix)
+    }
+
+    /// The hold of an unpaid order has sold nothing itself, so all of its units end as expired or released.
+    pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
+        if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
+            return;
+        }
+        self.change_hold(hold, |hold| {
+            hold.lines.change(|lines| {
+                for line in lines.iter_mut() {
+                    line.released += if is_expiry { 0 } else { line.confirmed };
+                    line.confirmed = 0;
+                }
+            });
         });
     }
 }

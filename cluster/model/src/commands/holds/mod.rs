@@ -6,6 +6,7 @@ mod cart;
 pub mod deadlines;
 mod ending;
 mod expiry;
+mod kits;
 mod preorders;
 pub mod reserve;
 pub mod shortage;

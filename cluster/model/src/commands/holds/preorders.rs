@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 
 use super::ending::LinePart;
 use crate::collections::btree::map_of;
-use crate::commands::op::lines::MergedLine;
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::op::requests::Terms;
 use crate::commands::{Attribution, Step};
 use crate::tables::holds::HoldSortKey;
 use crate::tables::{HoldLine, HoldSlot, RowSlot, TransferSlot, signed};
-use crate::{Cause, HoldId, HoldKind, Inventory, MovementKind, Record, Refusal, Seq, ShortLine};
+use crate::{Cause, HoldId, HoldKind, Inventory, MovementKind, Record, Refusal, ShortLine};
 
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
@@ -80,24 +80,6 @@ impl Inventory {
         let open = self.holds.open_after(HoldSortKey::default()).map(|key| key.ix);
         for ix in Vec::from_iter(open.filter(may_wait)) {
             self.change_hold(ix, |hold| hold.terms.accepts_incoming = true);
-        }
-    }
-
-    /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
-    /// it seemed to supply rest on deliveries again.
-    pub(crate) fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
-        let booked =
-            step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
-        let Some(supplied @ 1..) = booked.and_then(Record::movement).map(crate::Movement::supplied_preorders)
-        else {
-            return;
-        };
-        let mut extra = self.extras.get(row);
-        let most = self.transfers.due_within(row, ..).min(self.rows.get(row).shortage());
-        let preordered = (extra.preordered + supplied).min(most);
-        if std::mem::replace(&mut extra.preordered, preordered) != preordered {
-            self.set_extra(row, extra);
-            step.change_last_movement(|movement| movement.set_promises(preordered, extra.signal_basis));
         }
     }
 

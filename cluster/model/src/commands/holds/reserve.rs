@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::allowance::{Excess, LaunchPlan, refused};
 use super::deadlines::NewDeadline;
-use crate::commands::catalog::kits::ForcedRows;
-use crate::commands::op::lines::{LineVec, MergedLine, merge};
+use super::kits::ForcedRows;
+use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
 use crate::commands::op::requests::{Basket, HoldRequest, Terms};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::holds::terms::HoldTerms;
@@ -96,7 +96,7 @@ impl Inventory {
         let mut claims = match self.bind(basket, None, request.allow_partial)? {
             None => self.claims(fixed.unwrap_or_default(), None)?,
             Some(bound) => {
-                let merged = merge(&bound)?;
+                let merged = merge_lines(&bound)?;
                 self.check_hold_limits(merged.len(), request.ttl_ms)?;
                 self.claims(&merged, None)?
             }

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::commands::catalog::kits::ForcedRows;
+use super::kits::ForcedRows;
 use crate::commands::op::requests::Terms;
 use crate::tables::{HoldSlot, RowSlot, signed};
 use crate::{HoldKind, Inventory, Refusal, ShortLine, TradingState};

@@ -5,7 +5,6 @@
 
 mod balances;
 mod plan;
-mod records;
 mod rows;
 
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
@@ -18,7 +17,7 @@ use crate::{
 const KITS_PER_STEP: usize = 32;
 
 impl Inventory {
-    pub(super) fn merge_item(
+    pub(crate) fn merge_item(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

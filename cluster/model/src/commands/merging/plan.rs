@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::collections::btree::map_of;
+use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::rows::stock::out_of_range;
 use crate::tables::holds::HoldSortKey;
 use crate::tables::{HoldSlot, IndexKey, RowSlot, TransferSlot};
 use crate::{Inventory, MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};

@@ -10,12 +10,12 @@ use serde::Serialize;
 use uuid::Uuid;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
-use super::lines::MergedLine;
 use super::requests::{
     Basket, BlockRequest, CancelRequest, FulfilRequest, HoldRequest, OrderEdit, OrderRequest, OrderReturn,
     SentHash, Shipment, Terms,
 };
 use super::{Op, OrderOp};
+use crate::commands::booking::lines::MergedLine;
 use crate::tables::{DigestKind, digest};
 use crate::version::Rules;
 use crate::{
@@ -109,7 +109,7 @@ impl Terms<'_> {
         if is_plain && !live_only && rerouting.is_none() {
             content
         } else {
-            hash_of(&(content, hash_of(self)))
+            content_hash(&(content, content_hash(self)))
         }
     }
 }
@@ -132,7 +132,7 @@ impl Content for (&HoldRequest<'_>, &Basket<'_>) {
     #[inline]
     fn hash(&self, order: LineOrder) -> u64 {
         let (request @ HoldRequest { ttl_ms, allow_partial, owner, .. }, basket) = self;
-        let sourced = || hash_of(&(order.of(basket.sourced), ttl_ms, allow_partial, owner));
+        let sourced = || content_hash(&(order.of(basket.sourced), ttl_ms, allow_partial, owner));
         basket.terms.mix(basket.fixed_hash(request, order).unwrap_or_else(sourced))
     }
 }
@@ -143,7 +143,7 @@ impl Content for BlockRequest<'_> {
     }
 
     fn hash(&self, order: LineOrder) -> u64 {
-        hash_of(&(order.of(self.lines), self.reason, self.reference))
+        content_hash(&(order.of(self.lines), self.reason, self.reference))
     }
 }
 
@@ -161,10 +161,10 @@ impl Content for OrderRequest<'_> {
             hash.digest()
         } else {
             let goods = if self.is_cart { Err(hold.hold) } else { Ok(order.of(basket.sourced)) };
-            hash_of(&(goods, self.fulfillment.unwrap_or_default(), hold.ttl_ms, hold.owner, reference))
+            content_hash(&(goods, self.fulfillment.unwrap_or_default(), hold.ttl_ms, hold.owner, reference))
         });
         // A checkout that was priced for another basket is no retry.
-        if self.checks.expected.is_empty() { content } else { hash_of(&(content, self.checks.expected)) }
+        if self.checks.expected.is_empty() { content } else { content_hash(&(content, self.checks.expected)) }
     }
 }
 
@@ -174,7 +174,9 @@ pub struct OrderedLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
 impl Content for OrderedLines<'_, '_> {
     fn hash(&self, order: LineOrder) -> u64 {
         let request = HoldRequest::for_order(self.0, HoldId::from_uuid(Uuid::nil()), None, None);
-        self.1.fixed_hash(&request, order).unwrap_or_else(|| hash_of(&(self.0, order.of(self.1.sourced))))
+        self.1
+            .fixed_hash(&request, order)
+            .unwrap_or_else(|| content_hash(&(self.0, order.of(self.1.sourced))))
     }
 }
 
@@ -198,7 +200,7 @@ impl Content for OrderEdit<'_> {
 
     fn hash(&self, _: LineOrder) -> u64 {
         let Self { order: id, request, terms, .. } = self;
-        terms.mix(hash_of(&(id, &request.id, LineOrder::Sorted.of(&request.lines), request.refund)))
+        terms.mix(content_hash(&(id, &request.id, LineOrder::Sorted.of(&request.lines), request.refund)))
     }
 }
 
@@ -208,7 +210,7 @@ impl Content for FulfilRequest<'_> {
     }
 
     fn hash(&self, order: LineOrder) -> u64 {
-        hash_of(&self.lines.map(|lines| order.of(lines)))
+        content_hash(&self.lines.map(|lines| order.of(lines)))
     }
 }
 
@@ -218,7 +220,7 @@ impl Content for OrderReturn<'_> {
     }
 
     fn hash(&self, order: LineOrder) -> u64 {
-        hash_of(&(order.of(&self.request.lines), &self.request.to, self.request.block.is_some()))
+        content_hash(&(order.of(&self.request.lines), &self.request.to, self.request.block.is_some()))
     }
 }
 
@@ -228,7 +230,7 @@ impl Content for CancelRequest<'_> {
     }
 
     fn hash(&self, order: LineOrder) -> u64 {
-        hash_of(&(self.lines.map(|lines| order.of(lines)), self.amount))
+        content_hash(&(self.lines.map(|lines| order.of(lines)), self.amount))
     }
 }
 
@@ -249,13 +251,13 @@ impl Content for Unrefunded<'_> {
 impl CancelRequest<'_> {
     /// The hash for a cancellation of committed units for which nothing is owed.
     pub fn unrefunded_hash(&self) -> u64 {
-        hash_of(&(self.hash(LineOrder::Sorted), self.no_refund))
+        content_hash(&(self.hash(LineOrder::Sorted), self.no_refund))
     }
 
     /// The hash for the cancellation of an unpaid order, if the request names a refund.
     pub fn unpaid_hash(&self, rules: Rules) -> Option<u64> {
         let names_refund = self.refund.is_some() || self.amount.is_some();
-        (rules.named_refunds_checked && names_refund).then(|| hash_of(&(self.refund, self.amount)))
+        (rules.named_refunds_checked && names_refund).then(|| content_hash(&(self.refund, self.amount)))
     }
 
     /// The hash with the `merged` lines, which does not depend on how the request spells them.
@@ -271,7 +273,7 @@ impl Content for Shipment<'_> {
 
     fn hash(&self, _: LineOrder) -> u64 {
         let content = if let Some((origin, expected_at)) = self.notice {
-            hash_of(&(self.item, origin, self.to, self.qty, expected_at))
+            content_hash(&(self.item, origin, self.to, self.qty, expected_at))
         } else {
             let mut hash = Xxh3::new();
             for text in [self.item.as_str(), self.from.map_or("", StoreId::as_str), self.to.as_str()] {
@@ -282,13 +284,13 @@ impl Content for Shipment<'_> {
             hash.update(&[u8::from(self.at_once)]);
             hash.digest()
         };
-        let content = if self.is_request { hash_of(&(content, "request")) } else { content };
-        self.from_block.map_or(content, |block| hash_of(&(content, block)))
+        let content = if self.is_request { content_hash(&(content, "request")) } else { content };
+        self.from_block.map_or(content, |block| content_hash(&(content, block)))
     }
 }
 
 pub fn refund_hash(amount: Amount, payment: Option<&PaymentId>, is_paid: bool) -> u64 {
-    hash_of(&(if is_paid { "paid refund" } else { "refund" }, amount, payment))
+    content_hash(&(if is_paid { "paid refund" } else { "refund" }, amount, payment))
 }
 
 pub fn stocktake_hash(
@@ -301,7 +303,7 @@ pub fn stocktake_hash(
 }
 
 /// The hash of a value's encoding.
-pub fn hash_of(request: &impl Serialize) -> u64 {
+pub fn content_hash(request: &impl Serialize) -> u64 {
     xxh3_64(&codec::encode(request))
 }
 

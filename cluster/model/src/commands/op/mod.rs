@@ -5,7 +5,6 @@
 
 pub mod content;
 mod convert;
-pub mod lines;
 pub mod requests;
 pub mod subject;
 

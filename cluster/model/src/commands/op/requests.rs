@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::Timing;
-use super::lines::{LineVec, MergedLine, merge};
+use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
 use crate::{
     Amount, Description, EditRequest, ExpectedLine, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line,
     Metadata, OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId,
@@ -92,7 +92,7 @@ pub struct Part<'a> {
 impl<'a> Part<'a> {
     #[inline]
     pub fn of(lines: Option<&'a [Line]>) -> Self {
-        Self { lines, merged: lines.map_or_else(|| Ok(LineVec::new()), |lines| Ok(merge(lines)?)) }
+        Self { lines, merged: lines.map_or_else(|| Ok(LineVec::new()), |lines| Ok(merge_lines(lines)?)) }
     }
 
     #[inline]

@@ -1,11 +1,11 @@
 //! Cancels an unpaid order, or open units of a committed one.
 
-use crate::commands::money::chargebacks::new_chargebacks;
-use crate::commands::money::refunds::{NewRefund, unused_refund_id};
-use crate::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
-use crate::commands::op::content::{Unrefunded, hash_of};
-use crate::commands::op::lines::{LineVec, MergedLine, merge};
+use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
+use crate::commands::op::content::{Unrefunded, content_hash};
 use crate::commands::op::requests::{CancelRequest, Conditions};
+use crate::commands::refunds::chargebacks::new_chargebacks;
+use crate::commands::refunds::records::{NewRefund, unused_refund_id};
+use crate::commands::refunds::sharing::{Extent, RefundPlan, share_amount, share_lines};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{EndedBy, Order, OrderSlot};
 use crate::{
@@ -118,7 +118,7 @@ impl Inventory {
     ) -> Result<CancelledUnits<'a>, Refusal> {
         let order = self.orders.get(ix);
         let hold = self.hold_of(ix);
-        let requested = lines.map(merge).transpose()?;
+        let requested = lines.map(merge_lines).transpose()?;
         let refunded = order.refunds().iter().map(|known| known.lines.len());
         let unrefunded = order.progress().cancellations.iter().map(|known| known.lines.len());
         Ok(CancelledUnits {
@@ -294,7 +294,7 @@ impl Inventory {
     /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
     fn generated_refund_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
-        unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
+        unused_refund_id(order, content_hash(&(request.merged_hash(lines), key)))
     }
 }
 

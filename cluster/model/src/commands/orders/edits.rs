@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::commands::holds::allowance::Excess;
-use crate::commands::money::refunds::{NewRefund, unused_refund_id};
-use crate::commands::money::sharing::{Share, share_amount};
 use crate::commands::op::requests::{Conditions, OrderEdit};
+use crate::commands::refunds::records::{NewRefund, unused_refund_id};
+use crate::commands::refunds::sharing::{PaymentShare, share_amount};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{HoldLine, OrderSlot, RowSlot};
 use crate::{
@@ -61,7 +61,7 @@ impl Inventory {
         Ok(())
     }
 
-    fn plan_edit_refund(&self, ix: OrderSlot, amount: Amount) -> Result<Vec<Share>, Refusal> {
+    fn plan_edit_refund(&self, ix: OrderSlot, amount: Amount) -> Result<Vec<PaymentShare>, Refusal> {
         if !self.rules().payment_accounts {
             return self.plan_edit_refund_before_accounts(ix, amount);
         }

@@ -2,7 +2,7 @@
 //!
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled.
 
-use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::op::requests::{Conditions, FulfilRequest};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{HoldSlot, OrderSlot, RowSlot, signed};
@@ -43,7 +43,7 @@ impl Inventory {
         let (earlier, part) = (self.orders.get(ix).fulfillments(), OrderPart::Fulfillment(id.clone()));
         self.check_awaits_fulfillment(ix)?;
         self.check_conditions(conditions, self.hold_of(ix), lines)?;
-        let (merged, content) = (lines.map(merge).transpose()?, self.content(&request));
+        let (merged, content) = (lines.map(merge_lines).transpose()?, self.content(&request));
         // A reversed fulfillment keeps its place in the list.
         let recorded = earlier.iter().map(|known| known.lines.len().max(1)).sum();
         let lines = self.open_units(ix, merged.as_deref(), recorded)?;
@@ -70,7 +70,7 @@ impl Inventory {
     }
 
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
-    pub(super) fn open_units(
+    pub(crate) fn open_units(
         &self,
         ix: OrderSlot,
         requested: Option<&[MergedLine<'_>]>,

@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::basket::compare_totals;
 use crate::collections::btree::{map_of, set_of};
+use crate::commands::booking::lines::merge_lines;
+use crate::commands::booking::units::Units;
 use crate::commands::holds::allowance::Excess;
 use crate::commands::holds::deadlines::NewDeadline;
 use crate::commands::holds::reserve::Claim;
-use crate::commands::op::content::{Content, NewLines, hash_of};
-use crate::commands::op::lines::merge;
+use crate::commands::op::content::{Content, NewLines, content_hash};
 use crate::commands::op::requests::{Basket, Conditions, HoldRequest, Terms};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::orders::Replacement;
@@ -95,7 +96,7 @@ impl Inventory {
     }
 
     /// Gives an order the new `hold`, with its units on other rows.
-    pub(crate) fn move_lines(
+    pub(super) fn move_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -105,7 +106,7 @@ impl Inventory {
         terms: &Terms<'_>,
     ) -> Decision {
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
-        let (content, reason) = (hash_of(&(self.orders.get(ix).id, hold)), Reason::new(REROUTED).ok());
+        let (content, reason) = (content_hash(&(self.orders.get(ix).id, hold)), Reason::new(REROUTED).ok());
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Rerouted), ..by };
         self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
     }
@@ -179,7 +180,7 @@ impl Inventory {
         lines: &[Line],
         terms: &Terms<'_>,
     ) -> Decision {
-        let (merged, content) = (merge(lines)?, self.content(request));
+        let (merged, content) = (merge_lines(lines)?, self.content(request));
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
         let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
         // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
@@ -340,6 +341,32 @@ impl Inventory {
         let short_line = |(row, requested)| ShortLine { row: self.row_key(row), requested, available: 0 };
         let lines = Vec::from_iter(unavailable.map(short_line));
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
+    }
+
+    /// Records which of an order's open units have changed stores since it had those `before`.
+    fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
+        let after = self.order_units(ix, |line| line.reserved);
+        let lost = before.less(&after);
+        let gained = after.less(before);
+        let tags = &self.orders.get(ix).tagged;
+        let mut moved_out = self.units_in(&tags.rare.moved_out);
+        let mut moved_in = self.units_in(&tags.rare.moved_in);
+        let mut arrivals = self.by_item(&gained);
+        for (row, qty) in lost.iter() {
+            moved_out.add(row, arrivals.take(self.final_id(&row.item), qty));
+            moved_in.take(row, qty);
+        }
+        let mut departures = self.by_item(&lost);
+        for (row, qty) in gained.iter() {
+            let moved = departures.take(self.final_id(&row.item), qty);
+            moved_in.add(row, moved);
+            moved_out.take(row, moved);
+        }
+        self.change_order_tags(ix, |tags| {
+            tags.rare.moved_out = moved_out.lines();
+            tags.rare.moved_in = moved_in.lines();
+            tags.rare.reclaimed.clear();
+        });
     }
 }
 

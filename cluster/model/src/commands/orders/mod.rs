@@ -3,12 +3,12 @@
 mod basket;
 pub mod cancellation;
 mod edits;
-mod fulfillment;
+pub mod fulfillment;
 mod lines;
 mod picks;
 mod placing;
 mod queue;
-mod records;
 mod returns;
+mod sold_units;
 mod substitutes;
-mod supply;
+pub mod supply;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::commands::op::lines::merge;
+use crate::commands::booking::lines::merge_lines;
 use crate::commands::op::requests::{Conditions, PickRequest};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{OrderSlot, RowSlot};
@@ -25,7 +25,7 @@ impl Inventory {
         self.check_conditions(conditions, self.hold_of(ix), lines)?;
         let merged = match lines {
             Some([]) if !cleared.is_empty() => Some(Default::default()),
-            lines => lines.map(merge).transpose()?,
+            lines => lines.map(merge_lines).transpose()?,
         };
         let named = self.open_units(ix, merged.as_deref(), 0)?;
         let (before, mut picked) = (self.picked(ix), self.picked(ix));
@@ -71,7 +71,7 @@ impl Inventory {
         self.announce_ready(step, by, ix, ready);
     }
 
-    fn picked(&self, ix: OrderSlot) -> Units {
+    pub(crate) fn picked(&self, ix: OrderSlot) -> Units {
         self.units_by_row(&self.orders.get(ix).progress().picks)
     }
 

@@ -45,11 +45,4 @@ impl Inventory {
             holds_ahead: if waits { self.held_without_order(row).saturating_sub(own) } else { 0 },
         }
     }
-
-    /// Brings the queues up to date with an order and its hold.
-    pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
-        let order = self.orders.get(ix);
-        let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
-        self.claims.set(ix, claims);
-    }
 }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::collections::btree::map_of;
-use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::booking::lines::{MergedLine, merge_lines};
+use crate::commands::booking::units::Units;
 use crate::commands::op::requests::OrderReturn;
-use crate::commands::pairing::shares::units::Units;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
 use crate::tables::{OrderSlot, RowSlot, signed};
 use crate::{
@@ -42,14 +42,14 @@ impl Inventory {
         let (order, content, part) =
             (self.orders.get(ix).id, self.content(&returned), OrderPart::Return(id.clone()));
         let is_all_paired = lines.is_empty() && !paired.is_empty();
-        let merged = if is_all_paired { Default::default() } else { merge(lines)? };
+        let merged = if is_all_paired { Default::default() } else { merge_lines(lines)? };
         self.check_returnable(ix, &merged)?;
         debug_assert!(
             merged.is_empty() || self.orders.get(ix).status != OrderStatus::Placed,
             "no goods have left with an unpaid order"
         );
         let arriving = self.arriving_lines(lines, to.as_ref())?;
-        let arriving = if is_all_paired { Default::default() } else { merge(&arriving)? };
+        let arriving = if is_all_paired { Default::default() } else { merge_lines(&arriving)? };
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
         // A store without a row for the item gets one.

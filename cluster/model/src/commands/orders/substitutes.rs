@@ -1,7 +1,7 @@
 //! The buyer has paid for what was ordered, so the refund of a cancelled substitute names those goods.
 
 use super::cancellation::CancelEffect;
-use crate::commands::op::lines::part_of;
+use crate::commands::booking::lines::part_of;
 use crate::tables::OrderSlot;
 use crate::tables::orders::rare::Substitution;
 use crate::{Inventory, Line};

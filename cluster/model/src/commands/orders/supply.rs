@@ -159,7 +159,7 @@ impl Inventory {
         lines.filter(|&(_, qty)| qty > 0).collect()
     }
 
-    fn handed_over(&self, order: Option<OrderId>, reference: Option<&Reference>) -> Units {
+    pub(crate) fn handed_over(&self, order: Option<OrderId>, reference: Option<&Reference>) -> Units {
         let mut units = Units::new();
         for (row, qty) in self.uncovered_hand_overs(order, reference) {
             let sum = units.entry(row).or_default();

@@ -8,8 +8,8 @@
 
 use std::mem::replace;
 
-use super::shares::units::{line_of, row_of};
 use crate::collections::btree::map_of;
+use crate::commands::booking::units::{line_of, row_of};
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{FiledReport, ReportFile, Share, Shares};
 use crate::tables::{Order, signed};
@@ -57,7 +57,7 @@ impl Inventory {
     }
 
     /// Restores the report of a condensed file, and leaves any other file as it is.
-    pub(super) fn expand(&self, order: OrderId, file: &mut ReportFile) {
+    pub(crate) fn expand(&self, order: OrderId, file: &mut ReportFile) {
         let (Some(fulfillment), [report]) = (file.sole_fulfillment.take(), &file.reports[..]) else { return };
         self.derive(order, &fulfillment, file, report).swap_with(&mut file.reports[0]);
         (file.next_row_number, file.delay_ms, file.has_dated_movements) = Default::default();

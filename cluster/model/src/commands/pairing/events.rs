@@ -1,8 +1,8 @@
 //! Files a store's report with its order or its deliveries. What has no such document is booked at once, and waits for one.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
-use super::shares::units::row_of;
 use crate::commands::Step;
+use crate::commands::booking::units::row_of;
 use crate::tables::TrackedEvent;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::reports::{Act, FiledReport, Share};

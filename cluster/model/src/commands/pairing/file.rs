@@ -1,6 +1,6 @@
 //! Reads and writes the reports of a document, and leaves the markers by which a void or a reversal finds that document again.
 
-use super::shares::units::{Units, row_of};
+use crate::commands::booking::units::{Units, row_of};
 use crate::commands::{Attribution, Step};
 use crate::dedup::StoredOutcome;
 use crate::tables::recent::events::{EventKind, Report, Sender};
@@ -233,7 +233,7 @@ impl Inventory {
         if file.content.if_any().is_some() {
             // A merge has not moved the lines that reserve nothing.
             if self.catalog.has_aliases() {
-                self.follow_merges(self.document_id(document));
+                self.repoint_record(self.document_id(document));
             }
             self.reconcile(step, &mut file);
             self.close_file(step, file);

@@ -4,11 +4,11 @@ use serde_json::json;
 
 use super::file::{DocumentSlot, OpenFile};
 use super::shares::tally::Tally;
-use super::shares::units::Units;
 use crate::collections::btree::set_of;
 use crate::commands::Step;
 use crate::commands::booking::notices::{Notice, cause_about, raise};
-use crate::commands::op::content::hash_of;
+use crate::commands::booking::units::Units;
+use crate::commands::op::content::content_hash;
 use crate::tables::OrderSlot;
 use crate::tables::recent::events::Report;
 use crate::tables::recent::{Class, REVIEW_DELAY_MS};
@@ -114,7 +114,7 @@ impl Inventory {
         known: &mut Option<u64>,
         finding: Option<Finding>,
     ) {
-        let disagreement = finding.as_ref().map(|it| hash_of(&(&it.review, it.is_urgent)));
+        let disagreement = finding.as_ref().map(|it| content_hash(&(&it.review, it.is_urgent)));
         let earlier = std::mem::replace(known, disagreement);
         if earlier == disagreement {
             return;
@@ -206,7 +206,7 @@ impl Inventory {
             uncovered.of(row) > 0 && (everywhere.of(item) > ordered.of(row) || replaced.contains(item))
         });
         let document = self.document_id(file.document);
-        let found = stray.map(hash_of);
+        let found = stray.map(content_hash);
         match stray {
             _ if found == file.content.stray_goods => {}
             Some(row) => {

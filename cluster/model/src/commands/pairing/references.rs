@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::shares::units::row_of;
+use crate::commands::booking::units::row_of;
 use crate::commands::{Attribution, Step};
 use crate::tables::OrderSlot;
 use crate::tables::recent::events::{EventKind, Report, Sender};

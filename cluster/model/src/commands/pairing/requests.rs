@@ -5,9 +5,9 @@ use super::booking::deliveries::expected_units;
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use super::shares::returns::returned_to;
 use super::shares::tally::tallied_units;
-use super::shares::units::{Units, line_of, row_of};
+use crate::commands::booking::lines::merge_lines;
+use crate::commands::booking::units::{Units, line_of, row_of};
 use crate::commands::op::Timing;
-use crate::commands::op::lines::merge;
 use crate::commands::op::requests::{Conditions, FulfilRequest, OrderReturn};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::recent::keys::DerivedId;
@@ -99,7 +99,7 @@ impl Inventory {
         if !is_report || !self.is_committed(ix) {
             self.check_awaits_fulfillment(ix)?;
         }
-        lines.map(merge).transpose()?;
+        lines.map(merge_lines).transpose()?;
         let open = self.order_units(ix, |line| line.reserved);
         report.goods = lines.map_or_else(|| open.lines(), |lines| self.current_lines(lines));
         let is_open =
@@ -152,7 +152,7 @@ impl Inventory {
         let content = self.content(&returned);
         // Units that have never left with the order are refused, even if a store has reported them.
         let has_left =
-            self.parts(self.hold_of(ix), Some(&merge(&request.lines)?), |line| line.confirmed).is_ok()
+            self.parts(self.hold_of(ix), Some(&merge_lines(&request.lines)?), |line| line.confirmed).is_ok()
                 && !self.has_sold_units(ix);
         let (mut file, mut report) = self.begin_request(DocumentSlot::Order(ix), Act::Return, by, timing);
         let arriving =

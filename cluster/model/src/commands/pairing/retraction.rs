@@ -2,11 +2,12 @@
 
 use super::booking::{Unbooking, reversible_groups};
 use super::file::{DocumentSlot, OpenFile};
-use super::shares::units::{line_of, row_of};
 use crate::collections::btree::set_of;
-use crate::commands::events::reopening::REVERSED_CONTENT;
-use crate::commands::events::reversal::{OnReturned, irreversible};
-use crate::commands::op::content::hash_of;
+use crate::commands::booking::originals::irreversible;
+use crate::commands::booking::units::{line_of, row_of};
+use crate::commands::op::content::content_hash;
+use crate::commands::reversals::reopening::REVERSED_CONTENT;
+use crate::commands::reversals::reversal::OnReturned;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::TrackedEvent;
 use crate::tables::reports::{Act, FiledReport, Retraction};
@@ -171,7 +172,7 @@ impl Inventory {
         {
             let row = earlier.row.as_ref().map(|row| self.current_row(row));
             let row = row.and_then(|row| self.find_row(&row.store, &row.item));
-            let row = row.filter(|_| earlier.content == hash_of(&request.reason));
+            let row = row.filter(|_| earlier.content == content_hash(&request.reason));
             return Some(
                 row.map(|row| Success::unchanged(OutcomeRef::Row(row), earlier.last))
                     .ok_or(Refusal::AlreadyReversed),
@@ -207,7 +208,7 @@ impl Inventory {
         };
         let waiting = Vec::from_iter(found.iter().filter(is_waiting).cloned());
         let planned = self.plan_reversals(step, &waiting, OnReturned::Refuse)?;
-        let content = hash_of(&request.reason);
+        let content = content_hash(&request.reason);
         let before = self.clock.last_seq;
         self.book_reversals(step, by, &planned, None, content);
         self.drop_reversed(step, &waiting);
@@ -297,6 +298,19 @@ impl Inventory {
         if let (DocumentSlot::Order(ix), Some((_, content))) = (file.document, &mut report.part) {
             *content = REVERSED_CONTENT;
             self.keep_request_id(ix, report);
+        }
+    }
+
+    /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
+    pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
+        let seqs = set_of(reversed.iter().map(|it| it.seq));
+        // The shop's return is tracked store by store.
+        for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
+            let report = self.recent.events().get(id).and_then(|event| event.report.clone());
+            self.drop_movements(step, id, &seqs);
+            if let Some(report) = report {
+                self.review_unannounced(step, &report);
+            }
         }
     }
 }

@@ -2,9 +2,9 @@
 //! reported from further ones.
 
 use super::file::{DocumentSlot, OpenFile};
-use super::shares::units::{Units, row_of};
 use crate::collections::btree::set_of;
-use crate::commands::events::documents::unused_id;
+use crate::commands::booking::units::{Units, row_of};
+use crate::commands::reversals::documents::unused_id;
 use crate::commands::{Attribution, Step};
 use crate::tables::reports::{Act, ROW_RECEIPTS};
 use crate::tables::{OrderSlot, TransferSlot};

@@ -2,9 +2,9 @@
 //! kept in the table of recent records join it in the same way.
 
 use super::file::{DocumentSlot, OpenFile};
-use super::shares::units::{Units, row_of};
 use crate::collections::btree::{map_of, set_of};
 use crate::commands::Step;
+use crate::commands::booking::units::{Units, row_of};
 use crate::tables::recent::keys::ReferenceMatch;
 use crate::tables::reports::FiledReport;
 use crate::tables::{IndexKey, TrackedEvent};

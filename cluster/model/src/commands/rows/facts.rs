@@ -5,18 +5,15 @@
 //!
 //! `state::count_lookup` is the leader's part of a late count.
 
-use super::stock::out_of_range;
+use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::op::lines::{merge, part_of};
-use crate::commands::pairing::notices::notify_of_unknown_order;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
-use crate::tables::recent::events::EventKind;
 use crate::tables::timeline::BeyondWindow;
-use crate::tables::{RowSlot, Undo, signed};
+use crate::tables::{RowSlot, signed};
 use crate::types::stores::fact::FactRef;
 use crate::{
-    Cause, Conflict, CountLookup, CountTime, FactCause, FactKind, Inventory, Line, MAX_TOTAL, MovementKind,
-    Outcome, PastCount, Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, UtcMillis,
+    Cause, CountLookup, CountTime, FactCause, Inventory, ItemId, MAX_TOTAL, MovementKind, Outcome, PastCount,
+    Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, StoreId, UtcMillis,
 };
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
@@ -30,84 +27,7 @@ pub enum Placement {
 }
 
 impl Inventory {
-    /// With `may_match`, a receipt settles the delivery that its reference names.
-    pub(crate) fn report_fact(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        fact: &FactRef<'_>,
-        may_match: bool,
-    ) -> Decision {
-        let name @ RowName { store, item } = RowName { store: fact.store, item: fact.item };
-        let (qty, receipt) = match fact.kind {
-            FactKind::Sale(qty) => (qty, None),
-            FactKind::Receipt(qty, kind) => (qty, Some(kind)),
-            FactKind::Count { counted, as_of_seq } => {
-                return self.report_count(step, by, fact, counted, as_of_seq);
-            }
-        };
-        let may_match = may_match
-            && self.rules().pending_matches
-            && receipt == Some(ReceiptKind::Delivery)
-            && fact.reference.is_some();
-        let may_ring_up = receipt != Some(ReceiptKind::Delivery)
-            && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
-        let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
-        let is_plain = !is_kit && !self.catalog.tags(item).untracked;
-        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
-            self.book_change(step, by, ix, fact, qty, receipt)?;
-            return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
-        }
-        let report = self.report_of_fact(by, fact, false)?;
-        if report.goods.is_empty() {
-            return Ok(self.success_on(name));
-        }
-        let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
-        let merged = merge(&lines)?;
-        let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
-        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
-        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
-        for Line { item, qty, .. } in &lines {
-            match self.find_row(store, item) {
-                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
-                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
-                None if self.fact_creates_row(store, item) => {}
-                None => missing.push(RowName { store, item }.key()),
-            }
-        }
-        if !missing.is_empty() {
-            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
-        }
-        let before = self.clock.last_seq;
-        let mut last = None;
-        if may_match
-            || !matches!(
-                report.what,
-                EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_)
-            )
-        {
-            let result = self.book_new_report(step, report.clone())?;
-            last = result.last;
-            if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
-                notify_of_unknown_order(step, &report, order);
-            }
-        } else {
-            self.review_plain_sale(step, &report);
-            for Line { item, qty, .. } in &lines {
-                let ix = self.row_or_create(step, by, RowName { store, item });
-                self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
-            }
-        }
-        if lines.len() > 1
-            && last.is_none_or(|last| last == self.clock.last_seq)
-            && self.clock.last_seq > before
-        {
-            self.tag_last(step, |tagged| tagged.ends_kit = true);
-        }
-        Ok(Success { last, ..self.success_on(name) })
-    }
-
-    fn report_count(
+    pub(crate) fn report_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -156,7 +76,7 @@ impl Inventory {
     }
 
     /// The result of a fact, with the row that it has named or what stands in for that.
-    fn success_on(&self, name: RowName<'_>) -> Success {
+    pub(crate) fn success_on(&self, name: RowName<'_>) -> Success {
         let row = self.find_row(name.store, name.item);
         Success::applied(
             row.map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
@@ -165,7 +85,7 @@ impl Inventory {
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
     /// correcting movement cancels it.
-    fn book_change(
+    pub(crate) fn book_change(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -199,7 +119,7 @@ impl Inventory {
     }
 
     /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
-    fn check_change(
+    pub(crate) fn check_change(
         &self,
         ix: RowSlot,
         fact: &FactRef<'_>,
@@ -359,17 +279,18 @@ impl Inventory {
         Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
     }
 
-    /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
-    pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
-        let time = time.map(|time| self.not_in_future(time));
-        if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
-            let number = self.rows.get(ix).number.get();
-            let seq = self.clock.last_seq;
-            let owner = self.owner_of_row(ix);
-            self.recent_mut().idle_counts().set_for(owner, number, seq);
+    pub(crate) fn check_lookup_row(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        lookup: Option<CountLookup>,
+    ) -> Result<(), Refusal> {
+        let row_number =
+            self.find_row(store, &self.stocked_as(store, item)).map(|ix| self.rows.get(ix).number.get());
+        if matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
+            Err(Refusal::StaleLookup)
+        } else {
+            Ok(())
         }
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
-        let row = (ix, self.row_names(ix));
-        self.timeline.set_latest_count(&mut self.sums.keys, row, time);
     }
 }

@@ -88,20 +88,7 @@ impl Inventory {
         step.notices.extend(doubtful.into_iter().map(|(store, items)| recount_notice(store, &items)));
     }
 
-    /// A count that is about to become its row's latest, dated now if its own time is in the future.
-    pub(super) fn not_in_future(&self, count: CountTime) -> CountTime {
-        if self.rules().clock_corrections && self.is_in_future(count) {
-            self.redated(count, self.clock.utc().0)
-        } else {
-            count
-        }
-    }
-
-    fn is_in_future(&self, count: CountTime) -> bool {
-        self.is_ahead(count.recorded_utc())
-    }
-
-    fn is_ahead(&self, time: UtcMillis) -> bool {
+    pub(crate) fn is_ahead(&self, time: UtcMillis) -> bool {
         time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
     }
 
@@ -114,17 +101,6 @@ impl Inventory {
     pub(super) fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, count);
-    }
-
-    fn redated(&self, mut count: CountTime, estimate: UtcMillis) -> CountTime {
-        match &mut count {
-            // Cluster time was never wrong, so this needs no estimate.
-            CountTime::Committed { at, at_utc, .. } => *at_utc = at.to_utc(self.clock.utc().1),
-            CountTime::Stated(at) | CountTime::Placed { at, .. } | CountTime::Seen { at, .. } => {
-                *at = estimate;
-            }
-        }
-        count
     }
 }
 

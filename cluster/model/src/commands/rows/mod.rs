@@ -5,5 +5,5 @@ pub mod facts;
 mod future_counts;
 mod lifecycle;
 mod repair;
-pub mod stock;
+mod stock;
 mod store_records;

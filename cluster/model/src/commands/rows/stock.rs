@@ -1,11 +1,12 @@
 //! Creates and adjusts rows.
 
+use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::op::Timing;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
 use crate::tables::{Row, RowSlot};
-use crate::{CatalogRefusal, Cause, Inventory, MAX_TOTAL, MovementKind, Refusal, RowKey};
+use crate::{CatalogRefusal, Cause, Inventory, MAX_TOTAL, MovementKind, Refusal};
 
 impl Inventory {
     pub(crate) fn create_sku(
@@ -68,8 +69,4 @@ impl Inventory {
             _ => Ok(()),
         }
     }
-}
-
-pub fn out_of_range(row: RowKey) -> Refusal {
-    Refusal::QuantityOutOfRange { row: Some(row) }
 }

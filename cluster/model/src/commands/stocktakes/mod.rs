@@ -23,7 +23,7 @@ const REMOVALS_PER_OPENING: usize = 4;
 type Changed = Result<bool, StocktakeRefusal>;
 
 impl Inventory {
-    pub(super) fn act_on_stocktake(
+    pub(crate) fn act_on_stocktake(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

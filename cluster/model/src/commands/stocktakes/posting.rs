@@ -4,8 +4,8 @@
 //! proposed twice books nothing twice.
 
 use super::Changed;
+use crate::commands::booking::book::out_of_range;
 use crate::commands::rows::facts::Placement;
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::{Attribution, RowName, Step};
 use crate::state::PlannedCount;
 use crate::tables::signed;

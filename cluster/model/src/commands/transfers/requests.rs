@@ -4,9 +4,9 @@
 //! therefore see a reservation, and later its release and an ordinary shipment.
 
 use super::transit::conflict;
+use crate::commands::booking::book::out_of_range;
 use crate::commands::op::Timing;
 use crate::commands::op::requests::Shipment;
-use crate::commands::rows::stock::out_of_range;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
 use crate::tables::holds::terms::HoldTerms;
 use crate::tables::{EndedBy, Hold, HoldLine, RowSlot, Transfer, TransferSlot, signed};

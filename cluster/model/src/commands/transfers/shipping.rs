@@ -1,7 +1,7 @@
 //! Sends goods to another store, or announces a delivery from a supplier.
 
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::op::Timing;
-use crate::commands::op::lines::MergedLine;
 use crate::commands::op::requests::Shipment;
 use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
 use crate::tables::{EndedBy, HoldSlot, Row, RowSlot, Transfer, TransferSlot, signed};

@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::collections::btree::set_of;
-use crate::commands::op::lines::{MergedLine, merge};
+use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::op::requests::Terms;
 use crate::state::components_of;
 use crate::state::orders::ranking::Penalty;
@@ -187,7 +187,7 @@ impl Inventory {
     ) -> Result<Vec<Line>, Refusal> {
         plan.own = old.map_or_default(|old| self.holds.get(old).reserved_lines().collect());
         let mut short =
-            if fixed.is_empty() { Vec::new() } else { self.take_fixed(plan, &merge(fixed)?, old)? };
+            if fixed.is_empty() { Vec::new() } else { self.take_fixed(plan, &merge_lines(fixed)?, old)? };
         if allow_partial {
             short.clear();
         }

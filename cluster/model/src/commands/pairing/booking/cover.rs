@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::commands::events::documents::unused_id;
+use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::commands::booking::units::{Units, line_of, row_of};
 use crate::commands::op::Timing;
-use crate::commands::op::lines::{merge, part_of};
 use crate::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
 use crate::commands::pairing::file::DocumentSlot;
-use crate::commands::pairing::shares::units::{Units, line_of, row_of};
+use crate::commands::reversals::documents::unused_id;
 use crate::commands::{Attribution, Step};
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report};
 use crate::tables::recent::keys::DerivedId;
@@ -143,7 +143,7 @@ impl Inventory {
         Some(vec![line.clone()])
     }
 
-    pub(in crate::commands::pairing) fn returnable_units(&self, ix: OrderSlot) -> Units {
+    pub(crate) fn returnable_units(&self, ix: OrderSlot) -> Units {
         let mut units = Units::default();
         for (row, qty) in self.returnable(ix) {
             units.add(&self.row_key(row), qty);
@@ -152,7 +152,7 @@ impl Inventory {
     }
 
     /// Leaves one fulfillment or return under the id of a request, with that request's content hash.
-    pub(in crate::commands::pairing) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
+    pub(crate) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
         let Some((part, content)) = &report.part else { return };
         macro_rules! keep_newest {
             ($parts:expr, $id:expr) => {{
@@ -186,7 +186,7 @@ impl Inventory {
         has_waited: bool,
     ) {
         let lines = covered.lines();
-        let Ok(merged) = merge(&lines) else {
+        let Ok(merged) = merge_lines(&lines) else {
             debug_assert!(lines.is_empty(), "covered units have one line for each row");
             return;
         };
@@ -219,7 +219,7 @@ impl Inventory {
     }
 
     /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
-    pub(in crate::commands::pairing) fn track_prepaid(
+    pub(crate) fn track_prepaid(
         &mut self,
         step: &mut Step,
         id: u128,

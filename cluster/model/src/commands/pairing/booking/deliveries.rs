@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use crate::commands::Step;
 use crate::commands::booking::step::ArrivalChange;
+use crate::commands::booking::units::{Units, line_of};
 use crate::commands::pairing::file::{DocumentSlot, OpenFile};
 use crate::commands::pairing::notices::TalliedLine;
 use crate::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, Tally};
-use crate::commands::pairing::shares::units::{Units, line_of};
 use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::tables::reports::{Act, FiledReport};
 use crate::tables::{RowSlot, TrackedEvent, Transfer, TransferSlot};
@@ -29,12 +29,12 @@ pub fn expected_units(transfer: &Transfer) -> u64 {
 
 impl Inventory {
     /// The received units for which a transfer has no report.
-    pub(in crate::commands::pairing) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
+    pub(crate) fn unfiled_receipts(&self, ix: TransferSlot, file: &OpenFile) -> u64 {
         let transfer = self.transfers.get(ix);
         transfer.received.saturating_sub(file.covered(Act::Receipt).of(&self.row_key(transfer.to)))
     }
 
-    pub(in crate::commands::pairing) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
+    pub(crate) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
         let transfer = self.transfers.get(ix);
         let delivery = DeliveryLine {
             destination: self.row_key(transfer.to),
@@ -45,12 +45,7 @@ impl Inventory {
         tally_receipts(&file.content.reports, &delivery)
     }
 
-    pub(in crate::commands::pairing) fn reconcile_transfer(
-        &mut self,
-        step: &mut Step,
-        ix: TransferSlot,
-        file: &mut OpenFile,
-    ) {
+    pub(crate) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
         let tallies = self.tally_receipts(ix, file);
         let transfer = self.transfers.get(ix);
         let destination = self.row_key(transfer.to);
@@ -84,18 +79,14 @@ impl Inventory {
     }
 
     /// Whether a receipt without the transfer's id may be of its goods.
-    pub(in crate::commands::pairing) fn can_have_brought(
-        &self,
-        ix: TransferSlot,
-        receipt: &FiledReport,
-    ) -> bool {
+    pub(crate) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
             && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
     }
 
     /// Opens the files of the deliveries to `row` with `reference`. `opened` is one of them that the caller has already.
-    pub(in crate::commands::pairing) fn open_deliveries(
+    pub(crate) fn open_deliveries(
         &mut self,
         step: &mut Step,
         (row, reference): (RowSlot, &Reference),
@@ -117,7 +108,7 @@ impl Inventory {
     }
 
     /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
-    pub(in crate::commands::pairing) fn reconcile_delivery(
+    pub(crate) fn reconcile_delivery(
         &mut self,
         step: &mut Step,
         (ix, file): (TransferSlot, OpenFile),
@@ -138,23 +129,13 @@ impl Inventory {
         self.review_deliveries_at(step, ix, self.clock.utc().0.0);
     }
 
-    pub(in crate::commands::pairing) fn review_deliveries_at(
-        &mut self,
-        step: &mut Step,
-        ix: TransferSlot,
-        at_ms: i64,
-    ) {
+    pub(crate) fn review_deliveries_at(&mut self, step: &mut Step, ix: TransferSlot, at_ms: i64) {
         let file = self.open_file(DocumentSlot::Transfer(ix));
         let files = self.reconcile_delivery(step, (ix, file), at_ms);
         self.close_deliveries(step, files);
     }
 
-    pub(in crate::commands::pairing) fn reconcile_deliveries(
-        &mut self,
-        step: &mut Step,
-        files: &mut DeliveryFiles,
-        at_ms: i64,
-    ) {
+    pub(crate) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
         if files.len() > 1 {
             self.divide_receipts(step, files, at_ms);
         }
@@ -163,11 +144,7 @@ impl Inventory {
         }
     }
 
-    pub(in crate::commands::pairing) fn close_deliveries(
-        &mut self,
-        step: &mut Step,
-        files: DeliveryFiles,
-    ) -> Option<Seq> {
+    pub(crate) fn close_deliveries(&mut self, step: &mut Step, files: DeliveryFiles) -> Option<Seq> {
         files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
     }
 

@@ -2,18 +2,17 @@
 //! the times of their reports, so counts in between stay right.
 
 mod cover;
-pub(super) mod deliveries;
+pub mod deliveries;
 pub mod moved;
 mod orders;
 mod unannounced;
-mod unpaid;
 
 use super::file::{DocumentSlot, OpenFile};
 use super::shares::changed_shares;
-use super::shares::units::{line_of, row_of};
-use crate::commands::events::matching::{MATCHED, MATCHED_REASON};
-use crate::commands::events::reopening::Reopening;
-use crate::commands::events::reversal::{OnReturned, Planned};
+use crate::commands::booking::units::{line_of, row_of};
+use crate::commands::reversals::reopening::Reopening;
+use crate::commands::reversals::reversal::{OnReturned, Planned};
+use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
 use crate::commands::{Attribution, Step};
 use crate::tables::recent::events::EventKind;
 use crate::tables::reports::{Act, FiledReport, Share, Shares};
@@ -57,14 +56,14 @@ impl Inventory {
         self.resume_picks(step, picks);
     }
 
-    pub(super) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
+    pub(crate) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
         reversible_groups(report.act, &report.booked)
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
 
     /// Plans a reversal that was checked before others were booked. Only a total at its limit can refuse it now, and the next count then
     /// corrects the row.
-    pub(super) fn plan_checked_reversals<'a>(
+    pub(crate) fn plan_checked_reversals<'a>(
         &self,
         step: &Step,
         originals: &'a [Original],
@@ -79,7 +78,7 @@ impl Inventory {
     }
 
     /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
-    pub(super) fn unbook_report(
+    pub(crate) fn unbook_report(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -128,7 +127,7 @@ impl Inventory {
     }
 
     /// Books the shares of a report at `time`, and lowers `covered` to what the document has taken.
-    pub(super) fn book_shares(
+    pub(crate) fn book_shares(
         &mut self,
         step: &mut Step,
         document: DocumentSlot,
@@ -168,7 +167,7 @@ impl Inventory {
     }
 
     /// Dates the movements from position `first` on, and records them as the booking of `report`.
-    pub(super) fn date_report(
+    pub(crate) fn date_report(
         &mut self,
         step: &mut Step,
         first: usize,

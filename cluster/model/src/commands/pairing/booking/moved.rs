@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::commands::op::content::hash_of;
+use crate::commands::booking::units::{Units, line_of, row_of};
+use crate::commands::op::content::content_hash;
 use crate::commands::op::requests::Terms;
-use crate::commands::pairing::shares::units::{Units, line_of, row_of};
 use crate::commands::{Attribution, Step};
 use crate::tables::OrderSlot;
 use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
@@ -16,32 +16,6 @@ use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
 pub type Move = (Line, RowKey);
 
 impl Inventory {
-    /// Records which of an order's open units have changed stores since it had those `before`.
-    pub(crate) fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
-        let after = self.order_units(ix, |line| line.reserved);
-        let lost = before.less(&after);
-        let gained = after.less(before);
-        let tags = &self.orders.get(ix).tagged;
-        let mut moved_out = self.units_in(&tags.rare.moved_out);
-        let mut moved_in = self.units_in(&tags.rare.moved_in);
-        let mut arrivals = self.by_item(&gained);
-        for (row, qty) in lost.iter() {
-            moved_out.add(row, arrivals.take(self.final_id(&row.item), qty));
-            moved_in.take(row, qty);
-        }
-        let mut departures = self.by_item(&lost);
-        for (row, qty) in gained.iter() {
-            let moved = departures.take(self.final_id(&row.item), qty);
-            moved_in.add(row, moved);
-            moved_out.take(row, moved);
-        }
-        self.change_order_tags(ix, |tags| {
-            tags.rare.moved_out = moved_out.lines();
-            tags.rare.moved_in = moved_in.lines();
-            tags.rare.reclaimed.clear();
-        });
-    }
-
     /// The moves back that give each row as many of its `needed` open units as it once had.
     pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
         let order = self.orders.get(ix);
@@ -127,7 +101,8 @@ impl Inventory {
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
         let reason = Reason::new(reason).ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
-        let has_moved = self.swap_hold(step, by, ix, (hold, &hash_of(&hold)), &open.lines(), &terms).is_ok();
+        let has_moved =
+            self.swap_hold(step, by, ix, (hold, &content_hash(&hold)), &open.lines(), &terms).is_ok();
         if has_moved {
             self.update_picks(step, by, ix, &[]);
         }

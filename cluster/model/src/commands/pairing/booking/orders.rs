@@ -3,24 +3,19 @@
 
 use super::Unbooking;
 use crate::commands::Step;
+use crate::commands::booking::units::Units;
 use crate::commands::pairing::file::OpenFile;
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::hand_overs::{OrderLines, ordered_goods, tally_hand_overs};
 use crate::commands::pairing::shares::returns::{booked_returns, tally_returns};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, VISIT_MS, tallied_units};
-use crate::commands::pairing::shares::units::Units;
 use crate::tables::reports::{Act, FiledReport};
 use crate::tables::{IndexKey, OrderSlot};
 use crate::{ArchiveId, HoldKind, Inventory, OrderId, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
-    pub(in crate::commands::pairing) fn reconcile_order(
-        &mut self,
-        step: &mut Step,
-        ix: OrderSlot,
-        file: &mut OpenFile,
-    ) {
+    pub(crate) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
         let returns = self.tally_returns(&file.content.reports);
         let mut hand_overs = self.tally_hand_overs(ix, file, &returns);
         let unbooked = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
@@ -78,24 +73,19 @@ impl Inventory {
         self.settle_early_returns(step, self.orders.get(ix).id);
     }
 
-    pub(in crate::commands::pairing) fn is_committed(&self, ix: OrderSlot) -> bool {
+    pub(crate) fn is_committed(&self, ix: OrderSlot) -> bool {
         self.holds.get(self.hold_of(ix)).kind == HoldKind::Committed
     }
 
     /// The fulfilled units for which the order has no report.
-    pub(in crate::commands::pairing) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
+    pub(crate) fn unfiled_hand_overs(&self, ix: OrderSlot, file: &OpenFile) -> Units {
         if !self.is_committed(ix) {
             return Units::default();
         }
         self.order_units(ix, |line| line.confirmed).less(&file.covered(Act::HandOver))
     }
 
-    pub(in crate::commands::pairing) fn tally_hand_overs(
-        &self,
-        ix: OrderSlot,
-        file: &OpenFile,
-        returns: &Tallies,
-    ) -> Tallies {
+    pub(crate) fn tally_hand_overs(&self, ix: OrderSlot, file: &OpenFile, returns: &Tallies) -> Tallies {
         let order = self.orders.get(ix);
         let lines = OrderLines {
             ordered: self.order_units(ix, |line| line.reserved + line.confirmed),
@@ -106,7 +96,7 @@ impl Inventory {
         tally_hand_overs(&file.content.reports, &lines, returns, &|item| self.final_id(item).clone())
     }
 
-    pub(in crate::commands::pairing) fn tally_returns(&self, reports: &[FiledReport]) -> Tallies {
+    pub(crate) fn tally_returns(&self, reports: &[FiledReport]) -> Tallies {
         tally_returns(reports, &|item| self.final_id(item).clone())
     }
 

@@ -4,11 +4,11 @@
 use super::deliveries::NEXT_DELIVERY_MS;
 use crate::collections::btree::map_of;
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::events::matching::{MATCHED, MATCHED_REASON};
-use crate::commands::events::reversal::OnReturned;
+use crate::commands::booking::units::line_of;
 use crate::commands::pairing::notices::TalliedLine;
 use crate::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
-use crate::commands::pairing::shares::units::line_of;
+use crate::commands::reversals::reversal::OnReturned;
+use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
 use crate::commands::{Attribution, Step};
 use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::tables::recent::events::{EventKind, Report};

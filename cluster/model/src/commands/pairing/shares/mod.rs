@@ -3,14 +3,13 @@
 //!
 //! [`hand_overs`], [`returns`] and [`receipts`] prepare one [`mod@tally`] for each row, and [`shares_of`] turns those into shares.
 
-pub(super) mod hand_overs;
-pub(super) mod receipts;
-pub(super) mod returns;
-pub(super) mod tally;
-pub mod units;
+pub mod hand_overs;
+pub mod receipts;
+pub mod returns;
+pub mod tally;
 
 use self::tally::Tallies;
-use self::units::Units;
+use crate::commands::booking::units::Units;
 use crate::tables::reports::{Act, FiledReport, Shares};
 use crate::{ItemId, RowKey};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::FinalId;
 use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, tally, untold_by};
-use super::units::{Units, row_of};
+use crate::commands::booking::units::{Units, row_of};
 use crate::tables::reports::{Act, FiledReport};
 use crate::{ItemId, Reporter, RowKey};
 

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeMap;
 
-use super::units::{Units, row_of};
+use crate::commands::booking::units::{Units, row_of};
 use crate::tables::reports::{Act, FiledReport, ROW_RECEIPTS, Totals};
 use crate::{Reporter, RowKey};
 

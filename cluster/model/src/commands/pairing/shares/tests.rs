@@ -2,8 +2,8 @@
 
 use super::hand_overs::{OrderLines, tally_hand_overs};
 use super::tally::Tallies;
-use super::units::{Units, line_of};
 use super::{changed_shares, shares_of};
+use crate::commands::booking::units::{Units, line_of};
 use crate::tables::reports::{Act, FiledReport, Shares};
 use crate::{ItemId, Reporter, RowKey, StoreId};
 

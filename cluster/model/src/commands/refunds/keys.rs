@@ -34,7 +34,7 @@ impl Inventory {
     }
 
     /// Claims a payment's id as the key of its refund. If another order has claimed it, the refund gets a key of its own.
-    pub(super) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
+    pub(crate) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
         let (id, order) = (payment_refund_id(payment), xxh3_64(self.orders.get(ix).id.uuid().as_bytes()));
         let is_usable = is_portable(payment.as_str()) || !self.rules().refunds_follow_provider;
         match self.known_event(step, id) {

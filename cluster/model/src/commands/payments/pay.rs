@@ -1,15 +1,13 @@
 //! Records the reports of an order's payments: the one that buys it, deposits and failures. `captures` and `revocations` have the later
 //! steps of a payment.
 
-use super::purchase::closing_cause;
 use crate::commands::holds::deadlines::NewDeadline;
 use crate::commands::op::requests::PaymentReport;
+use crate::commands::refunds::whole_payments::closing_cause;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::OrderSlot;
-use crate::tables::orders::accounts::Account;
 use crate::{
-    Inventory, OrderEventKind, OrderStatus, Owed, Payment, PaymentOutcome, PaymentState, RefundCause,
-    Refusal, Seq,
+    Inventory, OrderEventKind, OrderStatus, Payment, PaymentOutcome, PaymentState, RefundCause, Refusal, Seq,
 };
 
 impl PaymentReport<'_> {
@@ -123,30 +121,6 @@ impl Inventory {
         self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(payment));
     }
 
-    /// Makes the authorizations that an immediate order has only recorded due for a void, once no capture can buy it.
-    pub(crate) fn void_waiting_authorizations(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-    ) {
-        let order = self.orders.get(ix);
-        let payments = order.payments.iter().map(|known| &known.payment);
-        let waiting = payments.filter(|it| it.state == PaymentState::Failed && order.is_uncaptured(&it.id));
-        for payment in Vec::from_iter(waiting.cloned()) {
-            let Some(cause) = closing_cause(self.orders.get(ix)) else { return };
-            // Only a report of this payment has the look-up that tells whether another order has used its id.
-            self.assign_refund_key(ix, Owed::Payment(payment.id.clone()), 0);
-            self.record_refund_due(
-                step,
-                by,
-                ix,
-                Payment { state: PaymentState::RefundDue, ..payment },
-                cause,
-            );
-        }
-    }
-
     fn reject_payment(
         &mut self,
         step: &mut Step,
@@ -159,20 +133,6 @@ impl Inventory {
             self.claim_payment_key(step, ix, paying.payment);
         }
         self.record_refund_due(step, by, ix, paying.in_state(PaymentState::RefundDue), cause);
-    }
-
-    fn record_refund_due(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        payment: Payment,
-        cause: RefundCause,
-    ) {
-        if self.rules().refunds_explained {
-            self.change_order_tags(ix, |tags| tags.rare.refund_causes.push((payment.id.clone(), cause)));
-        }
-        self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
     }
 
     fn record_failed_payment(
@@ -189,24 +149,6 @@ impl Inventory {
         let amount = paying.amount.filter(|_| !paying.merge);
         let payment = Payment { amount, ..paying.in_state(PaymentState::Failed) };
         self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
-    }
-
-    /// Adds or updates a payment and emits its event.
-    pub(super) fn record_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        payment: Payment,
-        kind: OrderEventKind,
-    ) {
-        let seq = self.clock.last_seq.next();
-        self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
-        if kind != OrderEventKind::RefundDue
-            || !self.hold_if_goods_left(step, ix, &Owed::Payment(payment.id.clone()))
-        {
-            self.emit_order_event(step, by, ix, kind, Some(&payment));
-        }
     }
 
     /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
@@ -245,49 +187,5 @@ impl Inventory {
         } else {
             self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));
         }
-    }
-
-    /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
-    pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
-        if !self.rules().payment_accounts {
-            return self.refund_deposits_before_accounts(step, by, ix);
-        }
-        for deposit in Vec::from_iter(self.orders.get(ix).refundable().cloned()) {
-            self.refund_rest_of_deposit(step, by, ix, deposit);
-        }
-    }
-
-    pub(crate) fn refund_rest_of_deposit(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        deposit: Payment,
-    ) {
-        let order = self.orders.get(ix);
-        let Account { rest, has_unpriced, .. } = order.account(&deposit);
-        if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
-            self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
-        } else if has_unpriced && !order.tagged.rare.revoked.is_empty() {
-            // The order was paid when that refund became due, and nobody knows yet what it leaves.
-            if !order.tagged.rests_owed.contains(&deposit.id) {
-                self.change_order(ix, |order| order.tagged.rests_owed.push(deposit.id));
-            }
-            self.refund_rests(step, by, ix);
-        } else if rest.is_none_or(|rest| rest.minor_units() > 0) {
-            self.give_back(step, by, ix, deposit.id, rest);
-        }
-    }
-
-    /// A deposit's refund always has a key of its own. An expiry has no look-up that could tell whether another order has used its id.
-    fn refund_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, deposit: Payment) {
-        debug_assert!(
-            self.orders.get(ix).progress().deposits.contains(&deposit.id),
-            "the payment is a deposit"
-        );
-        self.assign_refund_key(ix, Owed::Payment(deposit.id.clone()), 0);
-        let is_expired = self.orders.get(ix).status == OrderStatus::Expired;
-        let cause = if is_expired { RefundCause::OrderExpired } else { RefundCause::OrderCancelled };
-        self.record_refund_due(step, by, ix, deposit, cause);
     }
 }

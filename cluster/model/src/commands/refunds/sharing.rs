@@ -10,12 +10,12 @@ use crate::tables::orders::held::RefundHold;
 use crate::{Amount, Currency, MAX_TOTAL, Owed, PaymentId, Refund, Refusal};
 
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
-pub type Share = (PaymentId, Option<Amount>);
+pub type PaymentShare = (PaymentId, Option<Amount>);
 
 /// The refunds for a cancellation.
 pub struct RefundPlan {
     /// There is at least one.
-    pub shares: Vec<Share>,
+    pub shares: Vec<PaymentShare>,
     pub extent: Extent,
 }
 
@@ -42,7 +42,11 @@ pub enum Extent {
 }
 
 /// Takes a stated amount from the order's accounts in turn, or from that of the `only` payment.
-pub fn share_amount(order: &Order, amount: Amount, only: Option<&PaymentId>) -> Result<Vec<Share>, Refusal> {
+pub fn share_amount(
+    order: &Order,
+    amount: Amount,
+    only: Option<&PaymentId>,
+) -> Result<Vec<PaymentShare>, Refusal> {
     let mut accounts = order.accounts();
     accounts.retain(|it| only.is_none_or(|only| only == it.payment));
     let has_currency = |it: &&Account<'_>| it.rest.is_none_or(|rest| rest.currency() == amount.currency());
@@ -108,7 +112,7 @@ pub(super) fn requested_refund<'a>(order: &'a Order, owed: &Owed) -> Option<&'a 
 }
 
 /// Whether an order has ended, and has promised all of a payment back.
-pub(super) fn is_given_back(order: &Order, id: &PaymentId) -> bool {
+pub fn is_given_back(order: &Order, id: &PaymentId) -> bool {
     order.is_undone()
         && order.refundable().any(|it| it.id == *id && order.account(it).is_empty())
         && !keeps_money(order)
@@ -127,12 +131,12 @@ pub(super) fn keeps_money(order: &Order) -> bool {
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
 }
 
-fn rests<'a>(accounts: impl IntoIterator<Item = &'a Account<'a>>) -> Vec<Share> {
+fn rests<'a>(accounts: impl IntoIterator<Item = &'a Account<'a>>) -> Vec<PaymentShare> {
     accounts.into_iter().map(|account| (account.payment.clone(), account.rest)).collect()
 }
 
 /// Takes `amount` from the `rests` of the payments in turn, or returns `None` if those in its currency do not cover it.
-pub fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
+pub fn share_out(amount: Amount, rests: &[PaymentShare]) -> Option<Vec<PaymentShare>> {
     let (mut missing, mut shares) = (amount.minor_units(), Vec::new());
     for (payment, rest) in rests {
         let covered = rest.filter(|rest| rest.currency() == amount.currency()).map_or(0, Amount::minor_units);
@@ -149,7 +153,7 @@ pub fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
     (missing == 0).then_some(shares)
 }
 
-pub fn total_in(rests: &[Share], currency: Currency) -> Amount {
+pub fn total_in(rests: &[PaymentShare], currency: Currency) -> Amount {
     let amounts = rests.iter().filter_map(|(_, rest)| rest.filter(|rest| rest.currency() == currency));
     let total = amounts.fold(0, |sum, rest| (sum + rest.minor_units()).min(MAX_TOTAL));
     Amount::new(total, currency).expect("the total is capped")

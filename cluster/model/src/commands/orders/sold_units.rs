@@ -3,14 +3,14 @@
 //! They are booked as a plain sale, and the order stops reserving them: its line shows them as confirmed. A payment reserves them again
 //! for a moment, and the order then takes the sale over. Without one, the order ends as any unpaid order does.
 
-use crate::commands::pairing::shares::units::Units;
+use crate::commands::booking::units::Units;
 use crate::commands::{Attribution, Step};
-use crate::tables::{HoldSlot, OrderSlot, signed};
+use crate::tables::{OrderSlot, signed};
 use crate::{HoldKind, Inventory, MovementKind, OrderStatus, Reason, Refusal};
 
 impl Inventory {
     /// Lets an unpaid order reserve all of its units except those that were `sold`.
-    pub(super) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
+    pub(crate) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
         if self.orders.get(ix).status != OrderStatus::Placed {
             return;
         }
@@ -70,20 +70,5 @@ impl Inventory {
             self.free_sold_units(step, ix, &Units::default());
         }
         Ok(())
-    }
-
-    /// The hold of an unpaid order has sold nothing itself, so all of its units end as expired or released.
-    pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
-        if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
-            return;
-        }
-        self.change_hold(hold, |hold| {
-            hold.lines.change(|lines| {
-                for line in lines.iter_mut() {
-                    line.released += if is_expiry { 0 } else { line.confirmed };
-                    line.confirmed = 0;
-                }
-            });
-        });
     }
 }

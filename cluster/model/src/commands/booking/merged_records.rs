@@ -6,7 +6,7 @@ use crate::{ArchiveId, Command, Inventory, ItemId, Line, MAX_TOTAL, Quantity, Ro
 
 /// A copy of a record, with its slot. An order goes with its current hold.
 #[derive(PartialEq)]
-enum RecordCopy {
+pub enum RecordCopy {
     Hold(HoldSlot, Hold, Option<(OrderSlot, Box<Order>)>),
     Transfer(TransferSlot, Transfer),
 }
@@ -42,10 +42,6 @@ impl Inventory {
         result
     }
 
-    pub(crate) fn follow_merges(&mut self, id: ArchiveId) {
-        self.repoint_record(id);
-    }
-
     fn copy_record(&self, id: ArchiveId) -> Option<RecordCopy> {
         let ix = match id {
             ArchiveId::Hold(hold) => self.holds.find(hold)?,
@@ -61,7 +57,7 @@ impl Inventory {
     }
 
     /// Returns the record as it was, if it has a merged row.
-    fn repoint_record(&mut self, id: ArchiveId) -> Option<RecordCopy> {
+    pub(crate) fn repoint_record(&mut self, id: ArchiveId) -> Option<RecordCopy> {
         let before = self.copy_record(id)?;
         let moved = |old: RowSlot| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
         let moves: Vec<_> = match &before {
@@ -78,7 +74,7 @@ impl Inventory {
         (!moves.is_empty()).then_some(before)
     }
 
-    pub(super) fn repoint_transfer(&mut self, ix: TransferSlot, old: RowSlot, new: RowSlot) {
+    pub(crate) fn repoint_transfer(&mut self, ix: TransferSlot, old: RowSlot, new: RowSlot) {
         self.change_transfer(ix, |transfer| {
             [&mut transfer.from, &mut transfer.to]
                 .into_iter()
@@ -88,12 +84,12 @@ impl Inventory {
     }
 
     /// Whether the lines of a hold on the two rows fit into one.
-    pub(super) fn can_repoint(&self, ix: HoldSlot, old: RowSlot, new: RowSlot) -> bool {
+    pub(crate) fn can_repoint(&self, ix: HoldSlot, old: RowSlot, new: RowSlot) -> bool {
         let lines = self.holds.get(ix).lines.iter().filter(|line| [old, new].contains(&line.row));
         lines.map(|line| line.requested).sum::<u64>() <= MAX_TOTAL
     }
 
-    pub(super) fn repoint_hold(&mut self, ix: HoldSlot, old: RowSlot, new: RowSlot) {
+    pub(crate) fn repoint_hold(&mut self, ix: HoldSlot, old: RowSlot, new: RowSlot) {
         debug_assert!(old != new && self.can_repoint(ix, old, new), "the merged line is within the limit");
         debug_assert_eq!(
             self.rows.get(old).store,
@@ -125,12 +121,6 @@ impl Inventory {
                 }
             });
         }
-    }
-
-    /// The order whose current hold is in slot `ix`.
-    pub(crate) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
-        let hold = self.holds.get(ix);
-        self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::reversal::Planned;
 use crate::collections::btree::map_of;
-use crate::commands::op::lines::MergedLine;
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::transfers::arrival::arrival_block;
 use crate::commands::{Attribution, Step};
 use crate::tables::{EndedBy, HoldLine, HoldSlot, OrderSlot, RowSlot, TransferSlot};
@@ -52,7 +52,7 @@ pub type BookedReversal<'a> = (&'a Planned<'a>, Seq);
 
 impl Inventory {
     /// Finds the record that the reversal of `original`, a movement of `row`, changes.
-    pub(super) fn reopening(
+    pub(crate) fn reopening(
         &self,
         original: &Original,
         row: RowSlot,

@@ -1,4 +1,4 @@
-//! What the rules for orders share: finding an order, changing it and emitting its events.
+//! Changes an order and writes its events to the ledger.
 
 use std::collections::BTreeSet;
 
@@ -7,37 +7,11 @@ use crate::commands::{Attribution, Step};
 use crate::tables::orders::OrderTags;
 use crate::tables::{HoldSlot, Order, OrderSlot, Undo};
 use crate::{
-    HoldId, Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment,
-    Record, Refusal, StoreId,
+    Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderStatus, Payment, Record, Refusal,
+    StoreId,
 };
 
 impl Inventory {
-    /// Refuses a hold id that is already in use.
-    pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
-        match self.find_and_expire_hold(step, id) {
-            Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
-            None => Ok(()),
-        }
-    }
-
-    /// Marks an order as expired after its hold has expired.
-    pub(crate) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
-        if let Some(ix) = self.orders.find(id) {
-            debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
-            self.set_status(ix, OrderStatus::Expired);
-            self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
-            self.refund_deposits(step, Attribution::default(), ix);
-        }
-    }
-
-    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
-    /// open.
-    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
-        let ix = self.orders.find(id)?;
-        self.expire_if_due(step, self.hold_of(ix));
-        Some(ix)
-    }
-
     /// The slot of an order's hold.
     ///
     /// # Panics
@@ -46,13 +20,13 @@ impl Inventory {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }
 
-    pub(super) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
+    pub(crate) fn check_placed(&self, ix: OrderSlot) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
-    pub(super) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
+    pub(crate) fn set_status(&mut self, ix: OrderSlot, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
@@ -159,5 +133,18 @@ impl Inventory {
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
             self.orders.count_change(ix);
         }
+    }
+
+    /// Brings the queues up to date with an order and its hold.
+    pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
+        let order = self.orders.get(ix);
+        let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
+        self.claims.set(ix, claims);
+    }
+
+    /// The order whose current hold is in slot `ix`.
+    pub(crate) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
+        let hold = self.holds.get(ix);
+        self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
     }
 }

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeSet;
 
-use super::refunds::{NewRefund, unused_refund_id};
+use super::records::{NewRefund, unused_refund_id};
 use super::sharing::{is_given_back, requested_refund, share_amount};
 use crate::collections::btree::set_of;
 use crate::commands::booking::notices::Notice;
-use crate::commands::op::content::hash_of;
+use crate::commands::op::content::content_hash;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::orders::held::{RefundHold, release_hash};
 use crate::tables::{Order, OrderSlot};
@@ -73,7 +73,7 @@ impl Inventory {
             order.refunds().iter().filter(|it| has_left(&it.lines) || has_left(order.paid_for(it)));
         let edits = order.progress().edits.iter().filter(|it| has_left(&it.removed)).map(|it| it.content);
         let rests =
-            order.payments.iter().filter(|_| order.is_undone()).map(|known| hash_of(&known.payment.id));
+            order.payments.iter().filter(|_| order.is_undone()).map(|known| content_hash(&known.payment.id));
         let requests = set_of(cancellations.map(|it| it.content).chain(edits).chain(rests));
         let is_money = |amount: Option<Amount>| amount.is_none_or(|it| it.minor_units() > 0);
         let refunds =
@@ -181,7 +181,7 @@ impl Inventory {
     }
 
     /// Lets a recorded refund wait for an amount, unless it is held already.
-    pub(super) fn hold_until_priced(&mut self, step: &mut Step, ix: OrderSlot, id: &RefundId) {
+    pub(crate) fn hold_until_priced(&mut self, step: &mut Step, ix: OrderSlot, id: &RefundId) {
         let owed = Owed::Refund(id.clone());
         if !self.orders.get(ix).is_suspended(&owed) {
             self.hold_for_amount(ix, id);
@@ -300,7 +300,7 @@ impl Inventory {
         );
     }
 
-    pub(super) fn notify_of_needless_refund(&self, step: &mut Step, ix: OrderSlot) {
+    pub(crate) fn notify_of_needless_refund(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has a refund that was paid although it was withdrawn, or although its payment was revoked. Ask the buyer for it back";
         self.notify(step, ix, "withdrawn_refund_paid", text);
     }
@@ -322,7 +322,7 @@ impl Inventory {
         self.announce_withdrawn(step, by, ix, owed);
     }
 
-    pub(super) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+    pub(crate) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
         debug_assert!(
             !self.orders.get(ix).is_suspended(owed) && self.orders.get(ix).is_unpaid(owed),
             "a refund that becomes due is neither held nor paid"
@@ -337,7 +337,7 @@ impl Inventory {
         self.announce_owed(step, by, ix, owed, kind);
     }
 
-    pub(super) fn announce_withdrawn(
+    pub(crate) fn announce_withdrawn(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -3,7 +3,7 @@
 //! A provider refuses a refund that exceeds the rest of its payment, and would refuse it for ever. So what has been paid stands, and the
 //! due refunds shrink.
 
-use super::sharing::{Share, share_out, total_in};
+use super::sharing::{PaymentShare, share_out, total_in};
 use crate::commands::{Attribution, Step};
 use crate::tables::orders::held::RefundHold;
 use crate::tables::{Order, OrderSlot};
@@ -14,7 +14,7 @@ pub(super) fn share_paid(
     order: &Order,
     amount: Amount,
     only: Option<&PaymentId>,
-) -> Result<Vec<Share>, Refusal> {
+) -> Result<Vec<PaymentShare>, Refusal> {
     let has_money = |payment: &&Payment| match payment.state {
         PaymentState::Accepted | PaymentState::RefundDue => true,
         PaymentState::Refunded => order.refunds().iter().any(|refund| refund.payment == payment.id),
@@ -35,7 +35,7 @@ pub(super) fn share_paid(
 
 impl Order {
     /// A payment's unpaid refunds that take money from it, oldest first: those with an amount, and those without.
-    pub(super) fn shrinkable_refunds(&self, payment: &PaymentId) -> (Vec<(RefundId, Amount)>, Vec<RefundId>) {
+    pub(crate) fn shrinkable_refunds(&self, payment: &PaymentId) -> (Vec<(RefundId, Amount)>, Vec<RefundId>) {
         let unpaid = || self.standing_refunds().filter(|it| it.payment == *payment && it.is_due());
         (
             unpaid().filter_map(|it| Some((it.id.clone(), it.amount?))).collect(),
@@ -46,7 +46,7 @@ impl Order {
 
 impl Inventory {
     /// Shrinks the newest unpaid refunds of a payment until all of its refunds fit into it.
-    pub(super) fn fit_refunds(
+    pub(crate) fn fit_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -68,7 +68,7 @@ impl Inventory {
     }
 
     /// Takes `excess` minor units off `refunds` in turn, and returns those that are left.
-    pub(super) fn shrink_refunds(
+    pub(crate) fn shrink_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -87,7 +87,7 @@ impl Inventory {
     }
 
     /// Lowers an unpaid refund to `amount`. With 0, it counts as paid.
-    pub(super) fn shrink_refund(
+    pub(crate) fn shrink_refund(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

@@ -1,7 +1,7 @@
 //! Records what the provider has done with a refund: it was paid, or it has failed and is due again.
 
-use super::refunds::{MAX_REFUNDS, unused_refund_id};
-use crate::commands::op::content::hash_of;
+use super::records::{MAX_REFUNDS, unused_refund_id};
+use crate::commands::op::content::content_hash;
 use crate::commands::op::requests::RefundRequest;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::orders::attempts::RefundAttempt;
@@ -127,7 +127,7 @@ impl Inventory {
         payment: &PaymentId,
         amount: Amount,
     ) -> Decision {
-        let id = &unused_refund_id(self.orders.get(ix), hash_of(&attempt));
+        let id = &unused_refund_id(self.orders.get(ix), content_hash(&attempt));
         let success = self.request_refund(
             step,
             by,
@@ -161,7 +161,7 @@ impl Inventory {
     }
 
     /// Gives a refund that has not reached the buyer a new key, and makes it due unless its payment has gone since.
-    pub(super) fn owe_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+    pub(crate) fn owe_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
         let (order, now) = (self.orders.get(ix), self.clock.now);
         let Some(payment) = order.payment_of(owed).map(|payment| payment.id.clone()) else { return };
         self.renew_refund_key(ix, owed, order.amount_of(owed), true);

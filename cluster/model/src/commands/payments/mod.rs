@@ -1,4 +1,4 @@
-//! The rules for an order's payments, refunds and chargebacks.
+//! The payments of an order, and the commit of one that is not paid in advance.
 //!
 //! A provider's reports of one payment arrive in any order. Each takes the payment only further down this table, so their order does not
 //! matter. The stored state says what the payment has done for its order, and the order's lists say whether its money has arrived.
@@ -12,13 +12,6 @@
 //! | `Revoked` | `Failed` | `revoked` |
 
 mod captures;
-pub mod chargebacks;
-mod fitting;
-pub mod held;
-mod keys;
-mod payments;
-mod payouts;
+mod pay;
 mod purchase;
-pub mod refunds;
 mod revocations;
-pub mod sharing;

@@ -41,7 +41,7 @@ pub fn part_of(line: &Line, qty: u64) -> Option<Line> {
 ///
 /// # Errors
 /// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] if a sum is too large.
-pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
+pub fn merge_lines(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
     match lines {
         [] => return Err(Refusal::NoLines),
         [line] => return Ok(SmallVec::from([MergedLine { line, qty: line.qty.get() }])),
@@ -106,12 +106,12 @@ mod tests {
     #[test]
     fn lines_for_the_same_row_are_merged_in_order_of_first_occurrence() {
         let lines = [line("B", 1), line("A", 2), line("B", 3), line("C", 4)];
-        let merged = merge(&lines).unwrap();
+        let merged = merge_lines(&lines).unwrap();
         let seen: Vec<(&str, u64)> =
             merged.iter().map(|merged| (merged.line.item.as_str(), merged.qty)).collect();
         assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)]);
         let many = vec![lines.clone(); LINEAR_SCAN_LINES].concat();
-        let merged = merge(&many).unwrap();
+        let merged = merge_lines(&many).unwrap();
         let seen: Vec<(&str, u64)> = merged
             .iter()
             .map(|merged| (merged.line.item.as_str(), merged.qty / LINEAR_SCAN_LINES as u64))
@@ -129,17 +129,17 @@ mod tests {
             let command = Command::CreateSku { store, item, opening: 5 };
             let requests = vec![Request { command, key: None, actor: None }];
             inventory.apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests });
-            merge(&colliding).map(|both| inventory.find_rows(&both)).unwrap()
+            merge_lines(&colliding).map(|both| inventory.find_rows(&both)).unwrap()
         };
         assert_eq!((create(&colliding[0]), create(&colliding[1])), (None, Some(vec![0.into(), 1.into()])));
     }
 
     #[test]
     fn empty_lines_and_sums_above_the_maximum_total_are_refused() {
-        assert!(matches!(merge(&[]), Err(Refusal::NoLines)));
+        assert!(matches!(merge_lines(&[]), Err(Refusal::NoLines)));
         let lines = [line("A", MAX_TOTAL), line("A", 1)];
         assert!(
-            matches!(merge(&lines), Err(Refusal::QuantityOutOfRange { row: Some(row) }) if row.item.as_str() == "A")
+            matches!(merge_lines(&lines), Err(Refusal::QuantityOutOfRange { row: Some(row) }) if row.item.as_str() == "A")
         );
     }
 }

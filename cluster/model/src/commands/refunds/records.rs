@@ -1,9 +1,9 @@
 //! Makes refunds due. `sharing` decides their amounts, `keys` gives them their keys, and `payouts` records what became of them.
 
 use super::fitting::share_paid;
-use super::sharing::{Extent, Share, share_amount};
+use super::sharing::{Extent, PaymentShare, share_amount};
 use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::commands::op::content::{hash_of, refund_hash};
+use crate::commands::op::content::{content_hash, refund_hash};
 use crate::commands::op::requests::RefundRequest;
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
 use crate::tables::{Order, OrderSlot};
@@ -25,12 +25,12 @@ pub struct NewRefund {
     /// The hash of the request.
     pub content: u64,
     pub lines: Vec<Line>,
-    pub shares: Vec<Share>,
+    pub shares: Vec<PaymentShare>,
 }
 
 /// An id that no refund or cancellation of `order` has. It is derived from the hash of a request, and is also its refund's key.
 pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
-    let candidates = (0_u64..).map(|attempt| hash_of(&(content, attempt)));
+    let candidates = (0_u64..).map(|attempt| content_hash(&(content, attempt)));
     let mut ids =
         candidates.filter_map(|hash| RefundId::new(format!("R-{}-{hash:016x}", order.id.uuid())).ok());
     let cancellations = order.progress().cancellations.iter().map(|known| &known.id);
@@ -70,7 +70,7 @@ impl Inventory {
     }
 
     /// Makes a part of a payment due that belongs to no units and no request.
-    pub(super) fn give_back(
+    pub(crate) fn give_back(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -78,7 +78,7 @@ impl Inventory {
         payment: PaymentId,
         amount: Option<Amount>,
     ) {
-        let content = hash_of(&payment);
+        let content = content_hash(&payment);
         let (id, shares) = (unused_refund_id(self.orders.get(ix), content), vec![(payment, amount)]);
         self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
     }
@@ -95,7 +95,7 @@ impl Inventory {
         for (position, (payment, amount)) in shares.into_iter().enumerate() {
             let id = match position {
                 0 => first.clone(),
-                _ => unused_refund_id(self.orders.get(ix), hash_of(&(&first, content, &payment))),
+                _ => unused_refund_id(self.orders.get(ix), content_hash(&(&first, content, &payment))),
             };
             let (lines, seq) = (std::mem::take(&mut lines), self.clock.last_seq.next());
             let refund =
@@ -207,7 +207,7 @@ impl Inventory {
             let shares =
                 Vec::from_iter(account.map(|it| (payment.clone(), it.rest.filter(|_| !it.has_unpriced))));
             let first = order.refunds().len();
-            let content = hash_of(&payment);
+            let content = content_hash(&payment);
             let id = unused_refund_id(order, content);
             self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
             self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Line, MAX_TOTAL, Quantity, RowKey};
+use crate::tables::{HoldLine, OrderSlot};
+use crate::{Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
 
 /// Quantities above 0.
 #[derive(Clone, PartialEq, Eq)]
@@ -64,4 +65,43 @@ pub fn row_of(line: &Line) -> RowKey {
 pub fn line_of(row: &RowKey, qty: u64) -> Option<Line> {
     let qty = Quantity::new(qty.min(MAX_TOTAL)).ok()?;
     Some(Line { store: row.store.clone(), item: row.item.clone(), qty })
+}
+
+impl Inventory {
+    /// The row that has the goods of `row` after any merges.
+    pub(crate) fn current_row(&self, row: &RowKey) -> RowKey {
+        RowKey { store: row.store.clone(), item: self.stocked_as(&row.store, &row.item) }
+    }
+
+    pub(crate) fn units_in(&self, lines: &[Line]) -> Units {
+        let mut units = Units::default();
+        for line in lines {
+            units.add(&self.current_row(&row_of(line)), line.qty.get());
+        }
+        units
+    }
+
+    /// One line for each current row of `lines`, in their order.
+    pub(crate) fn current_lines(&self, lines: &[Line]) -> Vec<Line> {
+        let mut units = self.units_in(lines);
+        let rows = lines.iter().map(|line| self.current_row(&row_of(line)));
+        rows.filter_map(|row| line_of(&row, units.take(&row, u64::MAX))).collect()
+    }
+
+    pub(crate) fn by_item(&self, units: &Units) -> Units<ItemId> {
+        let mut items = Units::default();
+        for (row, qty) in units.iter() {
+            items.add(self.final_id(&row.item), qty);
+        }
+        items
+    }
+
+    /// One quantity of each line of an order.
+    pub(crate) fn order_units(&self, order: OrderSlot, qty_of: fn(&HoldLine) -> u64) -> Units {
+        let mut units = Units::default();
+        for line in self.holds.get(self.hold_of(order)).lines.iter() {
+            units.add(&self.row_key(line.row), qty_of(&line));
+        }
+        units
+    }
 }

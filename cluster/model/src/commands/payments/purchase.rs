@@ -2,22 +2,10 @@
 
 use crate::commands::op::Timing;
 use crate::commands::op::requests::{Conditions, PaymentReport};
+use crate::commands::refunds::whole_payments::{closing_cause, may_reacquire};
 use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
-use crate::tables::{Order, OrderSlot};
+use crate::tables::OrderSlot;
 use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
-
-/// Whether an expired order may reserve its goods again. If it had deposits, they are gone, so the rest of the price cannot buy it.
-fn may_reacquire(order: &Order) -> bool {
-    order.progress().deposits.is_empty()
-}
-
-/// Why no payment can buy an order any more, whatever its goods.
-pub(super) fn closing_cause(order: &Order) -> Option<RefundCause> {
-    match order.status {
-        OrderStatus::Cancelled => Some(RefundCause::OrderCancelled),
-        _ => order.is_paid().then_some(RefundCause::AlreadyPaid),
-    }
-}
 
 impl Inventory {
     /// Sells or commits the goods of an order for its final payment. The error is no refusal, because the buyer has already paid.

@@ -7,17 +7,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::reopening::{Reopening, Returnable};
+use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::op::content::hash_of;
-use crate::commands::rows::stock::out_of_range;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::booking::originals::irreversible;
+use crate::commands::{Attribution, Step};
 use crate::dedup::StoredOutcome;
 use crate::tables::{Row, RowSlot, Undo};
-use crate::types::ledger::reversal::{CountWithdrawal, Document};
+use crate::types::ledger::reversal::CountWithdrawal;
 use crate::wire::key::reversal_id;
 use crate::{
-    Cause, EventId, Inventory, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal,
-    Reversal, ReversalLookup, Reverse,
+    Cause, EventId, Inventory, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal, Reversal,
 };
 
 /// What becomes of the reversal of a fulfillment whose units have been returned.
@@ -37,52 +36,8 @@ pub struct Planned<'a> {
 }
 
 impl Inventory {
-    pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
-        let originals = match &request.lookup {
-            Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
-            Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
-            Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
-            Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
-        };
-        if let Some(decision) = self.reverse_filed(step, by, request, originals) {
-            return decision;
-        }
-        let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
-        let content = hash_of(&request.reason);
-        // The event has been booked again since the look-up.
-        if self.recent.rebooked(request.seq).is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
-        {
-            return Err(Refusal::StaleLookup);
-        }
-        if self
-            .recent
-            .event_with(request.seq)
-            .is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty())
-        {
-            return Err(irreversible(Irreversible::SoldAtPayment));
-        }
-        if let Some(withdrawal) = &last.withdrawal
-            && self.known_event(step, reversal_id(last.seq)).is_none()
-        {
-            let row = self.withdraw_count(step, by, last, withdrawal, content)?;
-            self.drop_reversed(step, originals);
-            return Ok(Success::applied(OutcomeRef::Row(row)));
-        }
-        let planned = self.plan_reversals(step, originals, OnReturned::Refuse)?;
-        let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
-        self.book_reversals(step, by, &planned, None, content);
-        let last = self.rules().filed_reports.then_some(self.clock.last_seq);
-        self.drop_reversed(step, originals);
-        if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document)
-            && !self.rules().filed_reports
-        {
-            self.review_pairs(step, order);
-        }
-        Ok(Success { last, ..Success::applied(OutcomeRef::Row(row.slot())) })
-    }
-
     /// Books what the leader's look-up has worked out, and returns the row.
-    pub(super) fn withdraw_count(
+    pub(crate) fn withdraw_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -134,12 +89,6 @@ impl Inventory {
 
     pub(crate) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
         original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
-    }
-
-    pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
-        let row = self.find_live_row(&original.row.store, &original.row.item);
-        let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
-        row.or_else(|| self.merged_row_of(original)).ok_or(irreversible(Irreversible::RowRemoved))
     }
 
     /// Checks the originals that are not reversed yet.
@@ -271,10 +220,6 @@ impl Inventory {
                 .latest_count_of(ix.slot(), &original.row.item)
                 .is_some_and(|count| count.includes(original, self.clock.utc()))
     }
-}
-
-pub const fn irreversible(cause: Irreversible) -> Refusal {
-    Refusal::NotReversible { cause }
 }
 
 fn is_reversible(original: &Original) -> bool {

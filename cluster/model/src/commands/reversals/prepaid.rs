@@ -6,8 +6,8 @@
 use super::reopening::Reopening;
 use super::reversal::Planned;
 use crate::collections::btree::map_of;
+use crate::commands::booking::lines::MergedLine;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::op::lines::MergedLine;
 use crate::commands::{Attribution, Step};
 use crate::tables::recent::events::{PrepaidLine, Report};
 use crate::tables::{OrderSlot, RowSlot, TrackedEvent, signed};

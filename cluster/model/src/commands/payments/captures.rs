@@ -3,8 +3,8 @@
 //! A refund is not sent before its payment is captured. Say that 50 is authorized and a unit is cancelled for 10. If the shop captures 40,
 //! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
 
-use super::sharing::is_given_back;
 use crate::commands::op::requests::PaymentReport;
+use crate::commands::refunds::sharing::is_given_back;
 use crate::commands::{Attribution, Step};
 use crate::tables::{Order, OrderSlot};
 use crate::{Amount, Inventory, OrderEventKind, Owed, PaymentId, PaymentOutcome, PaymentState};

@@ -5,16 +5,6 @@ use crate::commands::booking::live_row::LiveRow;
 use crate::{Inventory, MergeBalances, MovementKind, Original, RowKey};
 
 impl Inventory {
-    /// The leader cannot search a removed row for an earlier reversal, and only within the event window is the state sure to
-    /// remember one. A count cannot be withdrawn, because that needs the history of its row.
-    pub(super) fn merged_row_of(&self, original: &Original) -> Option<LiveRow> {
-        let RowKey { store, item } = &original.row;
-        let oldest = self.clock.utc().0.0.saturating_sub_unsigned(self.config.event_window_ms);
-        let can_follow = original.kind != MovementKind::Counted && original.committed_at.0 >= oldest;
-        self.merges_of(store, item).next().filter(|_| can_follow)?;
-        self.find_live_row(store, &self.stocked_as(store, item))
-    }
-
     /// Whether a merge has kept its target's balance, which the movements of `row` have then never changed.
     pub(super) fn was_balance_dropped(&self, row: &RowKey) -> bool {
         self.merges_of(&row.store, &row.item).any(|merge| merge.balances == Some(MergeBalances::Keep))

@@ -1,13 +1,15 @@
 //! Books the goods of a report that no order or transfer takes. A block may still have those that were thrown away.
 
-use super::store_events::{WASTE, plain_movement};
+use crate::commands::booking::lines::{MergedLine, part_of};
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::op::Timing;
-use crate::commands::op::lines::{MergedLine, part_of};
 use crate::commands::{Attribution, RowName, Step};
-use crate::tables::HoldSlot;
 use crate::tables::recent::events::{EventKind, Report};
-use crate::{EventId, HoldId, HoldKind, Inventory, Line, Original, Reason, Refusal, UtcMillis};
+use crate::tables::{HoldSlot, signed};
+use crate::{
+    Cause, EventId, FactCause, HoldId, HoldKind, Inventory, Line, MovementKind, Original, Reason,
+    ReceiptKind, Refusal, UtcMillis,
+};
 
 impl Inventory {
     pub(crate) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {
@@ -85,4 +87,24 @@ pub fn unused_id<T, E>(
     let texts =
         event.iter().map(ToString::to_string).chain((1_u64..).map(|number| format!("event-{number}")));
     texts.filter_map(|text| new(text).ok()).find(|id| !is_used(id)).expect("the numbers do not end")
+}
+
+/// The reason of a waste event that states none.
+pub const WASTE: &str = "waste";
+
+/// The movement for units that no document covers.
+pub fn plain_movement(what: &EventKind, qty: u64) -> (MovementKind, i64, Cause) {
+    let receipt = |kind| {
+        (MovementKind::Received, signed(qty), Cause::Fact(FactCause::new(None, None, Some(kind), None)))
+    };
+    match what {
+        EventKind::Sale(_) | EventKind::NamedSale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
+        EventKind::Delivery(_) => receipt(ReceiptKind::Delivery),
+        EventKind::Return(_) => receipt(ReceiptKind::Return),
+        EventKind::Adjustment { is_gain: true } => (MovementKind::Adjusted, signed(qty), Cause::Row),
+        EventKind::Adjustment { is_gain: false }
+        | EventKind::Waste(_)
+        | EventKind::Count { .. }
+        | EventKind::Void(..) => (MovementKind::Adjusted, -signed(qty), Cause::Row),
+    }
 }

@@ -1,0 +1,87 @@
+//! Reports a sale, a receipt or a count.
+
+use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::commands::pairing::notices::notify_of_unknown_order;
+use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::tables::recent::events::EventKind;
+use crate::types::stores::fact::FactRef;
+use crate::{Conflict, FactKind, Inventory, Line, ReceiptKind, Refusal};
+
+impl Inventory {
+    /// With `may_match`, a receipt settles the delivery that its reference names.
+    pub(crate) fn report_fact(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        may_match: bool,
+    ) -> Decision {
+        let name @ RowName { store, item } = RowName { store: fact.store, item: fact.item };
+        let (qty, receipt) = match fact.kind {
+            FactKind::Sale(qty) => (qty, None),
+            FactKind::Receipt(qty, kind) => (qty, Some(kind)),
+            FactKind::Count { counted, as_of_seq } => {
+                return self.report_count(step, by, fact, counted, as_of_seq);
+            }
+        };
+        let may_match = may_match
+            && self.rules().pending_matches
+            && receipt == Some(ReceiptKind::Delivery)
+            && fact.reference.is_some();
+        let may_ring_up = receipt != Some(ReceiptKind::Delivery)
+            && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
+        let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
+        let is_plain = !is_kit && !self.catalog.tags(item).untracked;
+        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
+            self.book_change(step, by, ix, fact, qty, receipt)?;
+            return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+        }
+        let report = self.report_of_fact(by, fact, false)?;
+        if report.goods.is_empty() {
+            return Ok(self.success_on(name));
+        }
+        let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
+        let merged = merge_lines(&lines)?;
+        let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
+        for Line { item, qty, .. } in &lines {
+            match self.find_row(store, item) {
+                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
+                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
+                None if self.fact_creates_row(store, item) => {}
+                None => missing.push(RowName { store, item }.key()),
+            }
+        }
+        if !missing.is_empty() {
+            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
+        }
+        let before = self.clock.last_seq;
+        let mut last = None;
+        if may_match
+            || !matches!(
+                report.what,
+                EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_)
+            )
+        {
+            let result = self.book_new_report(step, report.clone())?;
+            last = result.last;
+            if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
+                notify_of_unknown_order(step, &report, order);
+            }
+        } else {
+            self.review_plain_sale(step, &report);
+            for Line { item, qty, .. } in &lines {
+                let ix = self.row_or_create(step, by, RowName { store, item });
+                self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
+            }
+        }
+        if lines.len() > 1
+            && last.is_none_or(|last| last == self.clock.last_seq)
+            && self.clock.last_seq > before
+        {
+            self.tag_last(step, |tagged| tagged.ends_kit = true);
+        }
+        Ok(Success { last, ..self.success_on(name) })
+    }
+}

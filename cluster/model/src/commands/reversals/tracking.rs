@@ -1,0 +1,142 @@
+//! Keeps the store events whose booking may have to change, because their document has not arrived or a void may follow.
+
+use std::collections::BTreeSet;
+
+use super::reversal::OnReturned;
+use crate::collections::btree::map_of;
+use crate::commands::booking::notices::Notice;
+use crate::commands::{Attribution, Step};
+use crate::tables::TrackedEvent;
+use crate::tables::recent::events::EventKind;
+use crate::tables::recent::keys::{ReferenceMatch, awaited_keys};
+use crate::{EventId, Inventory, ItemId, Movement, OrderId, Original, Quantity, Refusal, Seq};
+
+/// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
+/// is booked all the same, and its notice stays for a person.
+const MAX_WAITING_EVENTS: usize = 256;
+
+const MAX_WAITING_LINES: usize = 2000;
+
+/// What marks a movement as reversed by a match, where a caller's reversal has the hash of its reason.
+pub const MATCHED: u64 = 1;
+
+pub const MATCHED_REASON: &str = "matched with its document";
+
+impl Inventory {
+    /// Stores an event, and closes its notice if its conflict is over.
+    pub(crate) fn track_event(&mut self, step: &mut Step, id: u128, mut event: TrackedEvent) {
+        debug_assert!(
+            !event.is_pending || (event.report.is_some() && event.voids == 0),
+            "only a standing report waits: {event:?}"
+        );
+        debug_assert!(
+            event.voids == 0 || event.standing().next().is_none(),
+            "a voided event has nothing booked: {event:?}"
+        );
+        let has_room = |key| {
+            let others = self.recent.events_under(key).filter(|(other, it)| *other != id && it.is_pending);
+            let (events, lines) =
+                others.fold((0, event.lines()), |(events, lines), (_, it)| (events + 1, lines + it.lines()));
+            events == 0 || (events < MAX_WAITING_EVENTS && lines <= MAX_WAITING_LINES)
+        };
+        let awaited = |report| awaited_keys(report, ReferenceMatch::under(self.rules()));
+        event.is_pending = event.is_pending && event.report.iter().flat_map(awaited).all(has_room);
+        if event.is_settled {
+            step.notices
+                .extend(event.notice().into_iter().chain(event.reinstated_notice()).map(Notice::Close));
+        }
+        self.recent_mut().events().set(id, event);
+    }
+
+    pub(crate) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
+        if let Some(ix) = self.orders.find(order) {
+            self.review_returns(ix);
+        }
+        if let Some(event) = self.recent.events().get(id).filter(|_| !self.has_early_returns(order)) {
+            self.track_event(step, id, TrackedEvent { is_pending: false, is_settled: true, ..event.clone() });
+        }
+    }
+
+    /// Reverses an event's booking, for a `void` or else for a match. A refusal changes nothing.
+    pub(crate) fn unbook(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: u128,
+        event: &mut TrackedEvent,
+        void: Option<&EventId>,
+    ) -> Result<(), Refusal> {
+        let planned = self.plan_reversals(step, &event.booked, OnReturned::Reopen)?;
+        self.book_reversals(step, by, &planned, void, if void.is_some() { 0 } else { MATCHED });
+        // The order shows no trace of an event that never happened, and the next booking takes the same id. The shop's own
+        // return stays, so that its retry is recognised.
+        if (void.is_some() || event.report.as_ref().is_some_and(|it| it.event.is_some()))
+            && let Some(order) = planned.first().and_then(|it| self.remove_emptied_part(it.reopening))
+        {
+            self.review_returns(order);
+        }
+        event.booked.iter_mut().for_each(|original| original.is_reversed = true);
+        event.paired.clear();
+        self.undate_prepaid(step, event);
+        (event.is_pending, event.is_settled) = (false, void.is_some());
+        self.track_event(step, id, event.clone());
+        Ok(())
+    }
+
+    pub(crate) fn drop_movements(&mut self, step: &mut Step, id: u128, seqs: &BTreeSet<Seq>) {
+        let Some(mut event) = self.recent.events().get(id).cloned() else {
+            debug_assert!(false, "the index has only stored events");
+            return;
+        };
+        event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
+        // A retry must not reach the rest of the event, if that is booked again.
+        event.first_booked.retain(|(seq, _)| !seqs.contains(seq));
+        let is_covered = event.uncovered().next().is_none();
+        (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
+        let goods = self.reported_goods(&event);
+        if let Some(report) = &mut event.report {
+            report.goods = goods;
+            if matches!(report.what, EventKind::Count { .. }) {
+                report.what = EventKind::Sale(None);
+            }
+        }
+        self.track_event(step, id, event);
+    }
+
+    /// Whether more has come back than the order's fulfillments say has left.
+    pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
+        let Some(ix) = self.orders.find(order) else { return false };
+        let mut left = map_of(
+            self.holds.get(self.hold_of(ix)).lines.iter().map(|line| (Some(line.row), line.confirmed)),
+        );
+        self.orders.get(ix).returns().iter().flat_map(|known| &known.lines).any(|line| {
+            let units = left.entry(self.row_slot(&line.store, &line.item)).or_default();
+            units.checked_sub(line.qty.get()).map(|rest| *units = rest).is_none()
+        })
+    }
+
+    /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
+    pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
+        let original = |movement: &Movement| {
+            let row = self.find_row(&movement.store, &movement.item);
+            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
+        };
+        step.moved_goods(first, last).map(original).collect()
+    }
+
+    /// The goods for which an event stands, whichever report has booked them.
+    pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
+        let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
+        let unbooked =
+            prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));
+        standing_goods(&event.booked).into_iter().chain(unbooked.map(|line| (line.item, line.qty))).collect()
+    }
+}
+
+/// The goods of those `originals` that have not been reversed.
+pub fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
+    let standing = originals.iter().filter(|it| !it.is_reversed);
+    standing
+        .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
+        .collect()
+}
