@@ -6,6 +6,21 @@
 //!
 //! A *refusal* is the rejection of a command. It is an ordinary value that every member computes identically. A broken internal
 //! invariant is a panic.
+//!
+//! Each folder calls the methods of [`Inventory`] only in those below it:
+//!
+//! | folder | contents |
+//! |---|---|
+//! | `admission` | the limits that the leader checks before it proposes an entry |
+//! | `audit` | invariant checks and ledger replay |
+//! | `snapshot` | freezing, encoding and restoring the state |
+//! | `apply` | applying an entry: the clock, deduplication, atomic batches, and the one path of every command |
+//! | `wire` | the frozen encodings, and their conversion to commands |
+//! | `commands` | one struct for each command, and the rules, by subject. `replay` has those that only old entries use. |
+//! | `state` | the [`Inventory`] struct, its read accessors and prefetching |
+//! | `dedup` | the dedup table and its stored outcomes |
+//! | `tables` | the records and their indexes |
+//! | `types` | ids, quantities, views, refusals and ledger records |
 
 // Floating-point results can differ between processors, which would make members diverge.
 #![deny(clippy::float_arithmetic)]
@@ -34,14 +49,15 @@ pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
 pub use assertions::suspend_assertions;
 pub use audit::compact::RowSlot;
 pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
-pub use commands::catalog::stop_sales::STOPPED_ITEM_SOLD;
+pub use commands::catalog::stopped_sales::STOPPED_ITEM_SOLD;
+pub use commands::properties::{Effect, Properties, Target};
+pub use commands::scope::{OutOfScope, ScopeCheck};
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
 pub use state::{
     AgreementQuery, CappedTable, CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor,
     HoldFilter, Inventory, LetterGroupQuery, LetterGroupView, LineQuery, LineScan, ListStart, ListValidator,
-    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, RerouteSearches,
-    ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck, SearchText, Stats, TransferFilter, is_same_name,
-    name_key,
+    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, Page, PairAvailability, RerouteSearches, ReversalQuery,
+    RowFilter, RowHead, Scan, SearchText, Stats, TransferFilter, is_same_name, name_key,
 };
 pub use tables::clock::MAX_CLOCK_STEP_MS;
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
@@ -143,5 +159,4 @@ pub use wire::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKi
 pub use wire::encoding::reply::{decode_replies, encode_replies};
 pub use wire::entry::{Applied, Entry, Request};
 pub use wire::key::{Key, fingerprint, notice_id};
-pub use wire::properties::{Effect, Properties, Target};
 pub use wire::qualified::{CommandOptions, Qualified, TaggedOptions, share_scopes, split_requests};

@@ -1,12 +1,12 @@
-//! Estimates the work that a command causes beyond what it names: tracking an event, settling pending matches, and withdrawing
-//! refunds. Their own limits bound it, so it refuses no single command.
+//! Estimates the work that a command causes beyond what it names: tracking an event, and settling pending matches.
+//! Their own limits bound it, so it refuses no single command.
 
 use super::work::{HISTORY, SCANNED};
 use crate::tables::recent::keys::ReferenceMatch;
 use crate::tables::{IndexKey, Order};
 use crate::{
-    Action, Admission, ArchiveId, Command, FactKind, ItemRef, OrderAction, QtyCounts, QtyRule, Quantity,
-    ReceiptKind, RowKey, StoreEventKind, Target,
+    Admission, ArchiveId, Command, FactKind, ItemRef, OrderAction, QtyCounts, QtyRule, Quantity, ReceiptKind,
+    RowKey, StoreEventKind, Target,
 };
 
 /// Storing one line of an event whose booking may have to change.
@@ -28,7 +28,6 @@ impl Admission<'_> {
                     + self.tracking_work(command, rows)
                     + self.filing_work(command, rows, change)
                     + self.voiding_work(command)
-                    + self.withdrawing_work(command, change)
             }
         }
     }
@@ -170,16 +169,6 @@ impl Admission<'_> {
             .fold(known.max(command.originals().len()) as u64, |most, it| most.max(it.largest_event));
         self.footprint.largest_event = lines;
         (1 + lines) * 2 * TRACKED
-    }
-
-    /// Each refund that a chargeback withdraws gets an order event.
-    fn withdrawing_work(&self, command: &Command, change: u64) -> u64 {
-        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. } | Action::ReverseChargeback { .. }))
-            || !command.options().charged_back.is_empty();
-        let Some(id) = command.order().filter(|_| is_chargeback).map(ArchiveId::Order) else { return 0 };
-        let known = self.read_record(id, |_, order| order.map_or(0, |it| it.refunds().len() as u64));
-        let admitted: u64 = self.pending().filter_map(|it| Some(it.records.get(&id)?.history)).sum();
-        (known.unwrap_or(0) + admitted) * change
     }
 }
 

@@ -14,7 +14,7 @@ use crate::{
 
 /// Upper bounds on what the lines of one command expand to.
 #[derive(Default)]
-pub(super) struct Expansion {
+pub struct Expansion {
     /// The lines that `apply` handles before it checks any limit. It opens forced kits and those of store events first.
     pub listed: u64,
     /// The rows that the lines are bound to.
@@ -112,13 +112,13 @@ impl Admission<'_> {
         self.pending().fold(known, |most, it| most.max(it.kit_parts.get(item).copied()))
     }
 
-    pub(super) fn group_stores(&self, group: &GroupId) -> u64 {
+    pub(crate) fn group_stores(&self, group: &GroupId) -> u64 {
         let known = self.inventory.group(group).map_or(0, |stores| stores.len() as u64);
         self.pending().filter_map(|it| it.group_stores.get(group).copied()).fold(known, u64::max)
     }
 
     /// Reads a hold, or an order and its hold, whether it is in memory or archived.
-    pub(super) fn read_record<T>(
+    pub(crate) fn read_record<T>(
         &self,
         id: ArchiveId,
         read: impl FnOnce(&Hold, Option<&Order>) -> T,

@@ -8,7 +8,7 @@ use crate::{ArchiveId, ClusterTime, Command, GroupId, ItemId, Setting, Target};
 
 /// The size of a hold or an order, or an upper bound on its growth.
 #[derive(Clone, Copy, Default)]
-pub(super) struct RecordSize {
+pub struct RecordSize {
     pub lines: u64,
     /// The stores that the lines are in.
     pub stores: u64,

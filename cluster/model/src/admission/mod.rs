@@ -4,10 +4,10 @@
 //! proposed. Admission only reads the state, so its rules can change without a new model version.
 
 mod consequences;
-mod expansion;
-mod footprint;
+pub mod expansion;
+pub mod footprint;
 mod scarcity;
-mod work;
+pub mod work;
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -15,7 +15,8 @@ use std::sync::Arc;
 
 pub use footprint::Footprint;
 
-use self::work::{COLD_PAIR, RESERVATION};
+use self::work::COLD_PAIR;
+use crate::commands::RESERVATION;
 use crate::state::Body;
 use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Inventory, Refusal, Request};
 
@@ -23,7 +24,7 @@ use crate::{ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Inve
 /// for errors of the estimate. [`Refusal::TooManyLines`] has this limit if the cause is work rather than the size of a hold.
 pub const MAX_ENTRY_WORK: u64 = 40_000;
 
-const BUDGET: u64 = MAX_ENTRY_WORK * RESERVATION;
+pub const BUDGET: u64 = MAX_ENTRY_WORK * RESERVATION;
 
 /// What the leader does with the first of a caller's requests. It offers the others again for a later entry.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,16 +2,22 @@
 //!
 //! It advances the clock, deduplicates each request, runs its command and builds the reply. `transaction` adds atomic batches.
 
+mod archive;
+mod guards;
+mod perform;
+mod receipt_notices;
+mod retention;
 mod transaction;
 
 use crate::commands::{Step, Success};
 use crate::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
 use crate::state::PREFETCH_REQUESTS;
 use crate::tables::{DigestKind, Undo};
+use crate::wire::envelope::Envelope;
 use crate::wire::key::{event_key, reinstated_id};
 use crate::{
     Applied, Command, Entry, Event, FULFILLMENT_VERSION, Inventory, Key, MODEL_VERSION, Record, Refusal,
-    Reply, Request, Seq, UNICODE_IDS_VERSION,
+    Reply, Request, Seq, StoreEventKind, UNICODE_IDS_VERSION,
 };
 
 /// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still
@@ -213,7 +219,7 @@ impl Inventory {
         let early_voids =
             self.recent.events().get(id).filter(|known| known.is_awaited()).map(|known| known.voids);
         if early_voids > Some(0) {
-            if let Err(refusal) = self.set_aside(id, request) {
+            if let Err(refusal) = self.set_event_aside(id, request) {
                 return refused(refusal);
             }
         } else if early_voids.is_some()
@@ -243,11 +249,35 @@ impl Inventory {
             });
             let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
             self.remember_event(key.id, key.fingerprint, outcome);
-            self.note_booked_event(step, id, (first_record, reply.seq), request);
+            self.note_booked_event(step, id, (first_record, reply.seq), (&event.id, request.actor.as_ref()));
         } else if let Err(Refusal::Catalog(_) | Refusal::UnknownItem { .. }) = reply.result {
             self.note_refused_event(Key { id, ..key }, request.actor.as_ref());
         }
         reply
+    }
+
+    /// Keeps an event that arrives after its void. One with an unknown code is refused, as it would be on time.
+    #[cold]
+    fn set_event_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
+        let Envelope { by, seq_is_last_seen, .. } = request.envelope(self.rules());
+        if let Some(fact) = request.command.fact() {
+            let report =
+                self.report_of_fact(by.with_note(fact.reason, fact.reference), &fact, seq_is_last_seen)?;
+            return self.set_aside(id, report, None);
+        }
+        let Command::StoreEvent(event) = request.command.plain() else { return Ok(()) };
+        let voided_id = match &event.kind {
+            // It has no goods to book later.
+            StoreEventKind::Substitution { .. } => return Ok(()),
+            StoreEventKind::Void { event } => Some(event.clone()),
+            _ => None,
+        };
+        let report = self.report_of_event(
+            by.with_note(&event.reason, event.reference.as_ref()),
+            event,
+            seq_is_last_seen,
+        )?;
+        self.set_aside(id, report, voided_id)
     }
 
     /// Rebuilds the reply stored in `record`. The reply is `otherwise` if the key was reused for another request: the fingerprints

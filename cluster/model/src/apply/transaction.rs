@@ -23,7 +23,7 @@ struct Checkpoint {
 impl Command {
     /// Whether the command may be part of an atomic batch. Reversals and commands on rows, holds, orders and transfers may.
     #[must_use]
-    pub const fn can_be_atomic(&self) -> bool {
+    pub fn can_be_atomic(&self) -> bool {
         match self.properties().target {
             Target::Row(..)
             | Target::NewHold(_)

@@ -2,7 +2,7 @@
 //! entries and backups replay under these rules. `facts` has the current ones.
 
 use crate::commands::booking::book::out_of_range;
-use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::commands::{Attribution, Decision, RowName, Step, Success};
 use crate::tables::signed;
 use crate::types::stores::fact::FactRef;
 use crate::{Cause, CountBasis, FactKind, Inventory, MAX_TOTAL, MovementKind, Refusal};
@@ -32,7 +32,7 @@ impl Inventory {
         };
         self.check_bookable(ix.slot(), kind, qty)?;
         self.book(step, by, ix, (kind, qty, cause));
-        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
+        Ok(Success::applied(ix.slot()))
     }
 
     /// The row's on-hand quantity when a stock count was taken, as the leader recorded it in `basis`. Refuses if the count's

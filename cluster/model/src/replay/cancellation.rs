@@ -1,10 +1,10 @@
 //! Cancellations up to model version 8, which holds no refund, and up to version 7, in which a chargeback withdraws none.
 
 use super::sharing_before_accounts::{plan_refunds, plan_single_refund};
-use crate::commands::op::requests::{CancelRequest, Conditions};
+use crate::commands::orders::cancel::Cancel;
 use crate::commands::orders::cancellation::{CancelEffect, CancelledUnits, RefundedCancellation};
 use crate::commands::refunds::sharing::{Extent, RefundPlan};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Conditions, Decision, Step, Success};
 use crate::tables::{Order, OrderSlot};
 use crate::{Inventory, RefundId, Refusal};
 
@@ -14,7 +14,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         conditions: Conditions,
     ) -> Decision {
         if !self.rules().payment_accounts {
@@ -32,7 +32,7 @@ impl Inventory {
         for payment in &plan.charged_back {
             self.withdraw_refunds(step, by, ix, payment);
         }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        Ok(Success::applied(ix))
     }
 
     fn cancel_before_accounts(
@@ -40,7 +40,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         conditions: Conditions,
     ) -> Decision {
         let mut plan = self.plan_cancellation(ix, request, conditions, |order, units| {
@@ -51,13 +51,13 @@ impl Inventory {
         }
         self.record_chargebacks(ix, &plan.charged_back);
         self.apply_cancellation(step, by, ix, request, plan.effect);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        Ok(Success::applied(ix))
     }
 
     fn plan_refunded_before_accounts<'a>(
         &self,
         order: &Order,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         units: CancelledUnits<'a>,
     ) -> Result<RefundedCancellation<'a>, Refusal> {
         let shares = if self.rules().refunds_share_payments {

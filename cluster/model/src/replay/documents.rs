@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use crate::collections::btree::map_of;
-use crate::commands::Step;
 use crate::commands::booking::lines::{MergedLine, part_of};
-use crate::commands::op::Timing;
-use crate::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
+use crate::commands::orders::fulfillment::FulfilRequest;
+use crate::commands::orders::returns::OrderReturn;
 use crate::commands::reversals::documents::unused_id;
+use crate::commands::{Conditions, Step, Taking, Timing};
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report, Sender};
 use crate::tables::{IndexKey, OrderSlot, RowSlot, TransferSlot};
 use crate::{

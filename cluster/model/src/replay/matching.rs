@@ -3,8 +3,6 @@
 use crate::collections::btree::set_of;
 use crate::commands::Step;
 use crate::commands::events::matching::changed_documents;
-use crate::commands::op::Op;
-use crate::commands::op::subject::Subject;
 use crate::tables::recent::Class;
 use crate::tables::recent::events::EventKind;
 use crate::tables::recent::keys::ReferenceMatch;
@@ -16,25 +14,15 @@ use crate::{ArchiveId, Inventory, RowKey};
 const MAX_SETTLING_WORK: usize = 100_000;
 
 impl Inventory {
-    pub(crate) fn settle_tracked_after(
-        &mut self,
-        step: &mut Step,
-        first: usize,
-        op: &Op<'_>,
-        subject: Subject,
-    ) {
+    pub(crate) fn settle_tracked_after(&mut self, step: &mut Step, first: usize) {
         if !self.recent.has_pending() && self.recent.weight(Class::Prepaid) == 0 {
             return;
         }
-        let last = self.clock.last_seq;
         self.date_missed_goods(step, first);
         if self.recent.has_pending() {
             for document in changed_documents(step, first) {
                 self.settle_tracked(step, document);
             }
-        }
-        if let (Op::Order(_, op, _), Subject::Order(ix)) = (op, subject) {
-            self.share_sent_hash(ix, op, last);
         }
     }
 

@@ -1,8 +1,8 @@
 //! Checkouts and returns under model versions 5 and 6.
 
 use crate::commands::booking::lines::merge_lines;
-use crate::commands::op::requests::{HoldRequest, Terms};
-use crate::commands::{Attribution, Step};
+use crate::commands::holds::basket::HoldRequest;
+use crate::commands::{Attribution, Step, Terms};
 use crate::tables::OrderSlot;
 use crate::{Inventory, Line, Refusal, StoreId};
 

@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 
 use crate::collections::btree::set_of;
 use crate::commands::booking::lines::{merge_lines, part_of};
-use crate::commands::op::Timing;
-use crate::commands::op::requests::OrderReturn;
-use crate::commands::{Attribution, Decision, Step};
+use crate::commands::orders::returns::OrderReturn;
+use crate::commands::{Attribution, Decision, Step, Timing};
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::{OrderSlot, RowSlot, TrackedEvent};

@@ -20,12 +20,10 @@ mod prefetch;
 mod read;
 mod renaming;
 mod run_changes;
-mod scope;
 mod stocktakes;
 mod store_copy;
 mod stores;
 mod usage;
-mod versions;
 
 pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
@@ -42,7 +40,6 @@ pub use lookup::reversal::{ReversalQuery, RowHead};
 pub use orders::rerouting::RerouteSearches;
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
-pub use scope::{OutOfScope, ScopeCheck};
 pub use stocktakes::{LineQuery, LineScan, PlannedCount};
 
 use crate::collections::interner::{Interner, hash_of};

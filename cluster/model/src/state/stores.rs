@@ -3,8 +3,8 @@
 use std::ops::Bound;
 
 use crate::{
-    Command, Inventory, Liveness, OrderAction, Reference, RowKey, StoreId, StoreRecord, StoreView, Target,
-    TillState, TradingState, WriteBackMode,
+    Inventory, ItemId, Liveness, Reference, Refusal, RowKey, StoreId, StoreRecord, StoreView, TillState,
+    TradingState, WriteBackMode,
 };
 
 impl Inventory {
@@ -73,23 +73,6 @@ impl Inventory {
         self.stores.truncate(len);
     }
 
-    /// The store that `command` would create, with the row that it names there. An event names none, so that its sender can tell an
-    /// unknown store from an unknown item in a binary reply.
-    #[must_use]
-    pub fn unknown_store_in<'a>(&self, command: &'a Command) -> Option<(&'a StoreId, Option<RowKey>)> {
-        let (store, item) = match (command.plain(), command.properties().target) {
-            (Command::StoreEvent(event), _) => (&event.store, None),
-            (Command::Heartbeat(heartbeat), _) => (&heartbeat.store, None),
-            (Command::Order { action: OrderAction::Return(request), .. }, _) => (request.to.as_ref()?, None),
-            (_, Target::Row(store, item) | Target::NewTransfer { to: store, item, .. }) => {
-                (store, command.event().is_none().then_some(item))
-            }
-            _ => return None,
-        };
-        let row = || item.map(|item| RowKey { store: store.clone(), item: item.clone() });
-        (!self.is_known_store(store)).then(|| (store, row()))
-    }
-
     /// The stores that send heartbeats and whose ids sort after `after`, in that order.
     pub fn monitored_stores(
         &self,
@@ -140,5 +123,39 @@ impl Inventory {
     #[must_use]
     pub fn is_silent(&self, store: &StoreId) -> bool {
         self.monitors.is_silent(store)
+    }
+
+    /// Refuses a command that would create a store by mistake. The refusal names the row of `item`. A store event passes none, so that
+    /// its sender can tell an unknown store from an unknown item in a binary reply.
+    #[inline]
+    pub(crate) fn check_store(&self, store: &StoreId, item: Option<&ItemId>) -> Result<(), Refusal> {
+        if self.is_known_store(store) {
+            return Ok(());
+        }
+        self.check_no_look_alike(store)?;
+        self.check_store_has_record(store, item)
+    }
+
+    /// Refuses a new store whose id differs from an existing one only in case, accents or spaces.
+    pub(crate) fn check_no_look_alike(&self, store: &StoreId) -> Result<(), Refusal> {
+        match self.look_alike_of(store).filter(|_| self.rules().look_alike_stores_refused) {
+            Some(existing) => {
+                Err(Refusal::LookAlikeStore { store: store.clone(), existing: existing.clone() })
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Refuses an unknown store if the setting `requireKnownStores` is on.
+    pub(crate) fn check_store_has_record(
+        &self,
+        store: &StoreId,
+        item: Option<&ItemId>,
+    ) -> Result<(), Refusal> {
+        if !self.config.retention.require_known_stores || self.is_known_store(store) {
+            return Ok(());
+        }
+        let row = item.map(|item| RowKey { store: store.clone(), item: item.clone() });
+        Err(Refusal::UnknownItem { rows: Vec::from_iter(row), omitted: 0 })
     }
 }

@@ -1,5 +1,4 @@
-//! The vocabulary of the state machine: commands go in, and replies, views and ledger records come out. `inventory` uses these types,
-//! and they do not use it.
+//! The vocabulary of the state machine: the values in commands, and the replies, views and ledger records that come out.
 
 pub mod ledger;
 pub mod orders;

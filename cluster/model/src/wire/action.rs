@@ -1,12 +1,30 @@
-//! The commands from model version 8 on. Each has one wire form, so it is its own operation, and this file says all that other
-//! components need to know about it. A later field is one of the [`crate::TaggedOptions`].
+//! The wire forms from model version 8 on. A new command is appended here, with its model version and its conversion.
 
 use serde::{Deserialize, Serialize};
 
+use crate::commands::Handler;
+use crate::commands::catalog::end_launch::EndLaunch;
+use crate::commands::catalog::set_launch::SetLaunch;
+use crate::commands::catalog::set_scale_labels::SetScaleLabels;
+use crate::commands::catalog::set_stop_sale::SetStopSale;
+use crate::commands::keys::expire_secrets::ExpireSecrets;
+use crate::commands::keys::rotate::RotateKey;
+use crate::commands::merging::merge::MergeItem;
+use crate::commands::refunds::charge_back::ChargeBack;
+use crate::commands::refunds::dismiss::DismissRefund;
+use crate::commands::refunds::release::ReleaseRefund;
+use crate::commands::refunds::request::{RefundRequest, RequestRefund};
+use crate::commands::refunds::reverse_chargeback::ReverseChargeback;
+use crate::commands::rows::agree::Agree;
+use crate::commands::rows::withdraw_agreement::WithdrawAgreement;
+use crate::commands::stores::delete::DeleteStore;
+use crate::commands::stores::pause_write_back::PauseWriteBack;
+use crate::commands::stores::put::PutStore;
+use crate::commands::transfers::amend::AmendDelivery;
+use crate::commands::transfers::ship_request::ShipRequest;
 use crate::{
-    Actor, AgreedRows, Amount, Command, Effect, ItemId, Merge, OrderId, Owed, PaymentId, Properties,
-    Quantity, Reason, RefundId, Role, RunId, ScaleLabel, SecretHash, StoreChange, StoreId, Target,
-    TransferId, UtcMillis,
+    Actor, AgreedRows, Amount, Command, CommandOptions, ItemId, Merge, OrderId, Owed, PaymentId, Quantity,
+    Reason, RefundId, RunId, ScaleLabel, SecretHash, StoreChange, StoreId, TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -155,111 +173,71 @@ impl From<Action> for Command {
 }
 
 impl Action {
-    pub(crate) const fn properties(&self) -> Properties<'_> {
-        // Columns: role, target, effect, idempotent, model version.
-        match *self {
-            Self::Refund { order, .. } | Self::Chargeback { order, .. } => {
-                Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 8)
-            }
-            Self::ReleaseRefund { order, .. }
-            | Self::DismissRefund { order, .. }
-            | Self::ReverseChargeback { order, .. } => {
-                Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 9)
-            }
-            Self::Merge(_) => Properties {
-                batchable: false,
-                ..Properties::new(Role::Stock, Target::Cluster, Effect::Grows, false, 8)
-            },
-            Self::Agree(AgreedRows { ref store, .. }) | Self::WithdrawAgreement { ref store, .. } => {
-                Properties {
-                    batchable: false,
-                    ..Properties::new(Role::Stock, Target::Store(store), Effect::Updates, true, 9)
-                }
-            }
-            Self::PauseWriteBack { ref store, .. } => Properties {
-                batchable: false,
-                ..Properties::new(Role::Admin, Target::Store(store), Effect::Updates, false, 9)
-            },
-            Self::PutStore { ref store, .. } | Self::DeleteStore { ref store } => Properties {
-                batchable: false,
-                ..Properties::new(Role::Stock, Target::Store(store), Effect::Updates, false, 9)
-            },
-            // A recall must go through even while disk space is low.
-            Self::SetStopSale { .. } => Properties {
-                batchable: false,
-                ..Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 9)
-            },
-            Self::SetLaunch { .. } | Self::EndLaunch { .. } => Properties {
-                batchable: false,
-                ..Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 10)
-            },
-            Self::ShipRequest { transfer, .. } => {
-                Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, true, 9)
-            }
-            Self::SetScaleLabels { .. } => {
-                Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
-            }
-            Self::RotateKey { ref name, .. } | Self::ExpireSecrets { ref name, .. } => Properties {
-                batchable: false,
-                ..Properties::new(Role::Admin, Target::ApiKey(name), Effect::Updates, false, 9)
-            },
-            Self::AmendDelivery { transfer, .. } => {
-                Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, false, 8)
-            }
-        }
-    }
-
-    /// The payment and the refund that the action names.
-    pub(crate) const fn ids(&self) -> (Option<&PaymentId>, Option<&RefundId>) {
+    pub(super) const fn model_version(&self) -> u32 {
         match self {
-            Self::Refund { payment, refund, .. } => (payment.as_ref(), Some(refund)),
-            Self::Chargeback { payment, .. } | Self::ReverseChargeback { payment, .. } => {
-                (Some(payment), None)
-            }
-            Self::ReleaseRefund { refund, .. } | Self::DismissRefund { refund, .. } => match refund {
-                Owed::Payment(payment) => (Some(payment), None),
-                Owed::Refund(refund) => (None, Some(refund)),
-            },
-            Self::AmendDelivery { .. }
+            Self::Refund { .. }
+            | Self::Chargeback { .. }
+            | Self::AmendDelivery { .. }
             | Self::Merge(_)
-            | Self::RotateKey { .. }
+            | Self::SetScaleLabels { .. } => 8,
+            Self::RotateKey { .. }
             | Self::ExpireSecrets { .. }
+            | Self::ReleaseRefund { .. }
+            | Self::DismissRefund { .. }
+            | Self::ReverseChargeback { .. }
             | Self::Agree(_)
             | Self::WithdrawAgreement { .. }
             | Self::PauseWriteBack { .. }
             | Self::PutStore { .. }
             | Self::DeleteStore { .. }
             | Self::SetStopSale { .. }
-            | Self::SetLaunch { .. }
-            | Self::EndLaunch { .. }
-            | Self::ShipRequest { .. }
-            | Self::SetScaleLabels { .. } => (None, None),
+            | Self::ShipRequest { .. } => 9,
+            Self::SetLaunch { .. } | Self::EndLaunch { .. } => 10,
         }
     }
 
-    /// The work of applying it, in reservations, besides that of changing its target once.
-    pub(crate) const fn work(&self) -> u64 {
-        match self {
-            Self::Refund { .. }
-            | Self::Chargeback { .. }
-            | Self::AmendDelivery { .. }
-            | Self::PutStore { .. }
-            | Self::DeleteStore { .. }
-            | Self::PauseWriteBack { .. } => 2,
-            Self::ShipRequest { .. } => 4,
-            // They index the entry again.
-            Self::SetLaunch { .. } | Self::EndLaunch { .. } => crate::MAX_ITEM_PARTS as u64,
-            // It books a movement in each store that has the item.
-            Self::SetStopSale { .. } => crate::Caps::LATEST.group_stores as u64,
-            Self::ReleaseRefund { .. } | Self::DismissRefund { .. } | Self::ReverseChargeback { .. } => 4,
-            Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
-            // The digest covers the key's stores.
-            Self::RotateKey { .. } | Self::ExpireSecrets { .. } => crate::MAX_KEY_STORES as u64 / 10,
-            // It may also have to forget as many rows of an old agreement.
-            Self::Agree(rows) => (rows.slot_gaps.len() + crate::MAX_AGREEMENT_ROWS) as u64,
-            Self::WithdrawAgreement { items, .. } => items.len() as u64,
-            // No entry has room for two steps.
-            Self::Merge(_) => crate::MAX_MERGED_RECORDS as u64 * 3,
+    /// The part of [`Command::convert`] for an action.
+    #[inline]
+    pub(super) fn convert<'a, R>(
+        &'a self,
+        options: &'a CommandOptions,
+        run: impl FnOnce(&dyn Handler<'a>) -> R,
+    ) -> R {
+        match *self {
+            Self::Refund { order, refund: ref id, amount, ref payment, ref reason } => {
+                let refund =
+                    RefundRequest { id, amount, payment: payment.as_ref(), is_paid: options.tagged.paid };
+                run(&RequestRefund { order, refund, reason: reason.as_ref() })
+            }
+            Self::Chargeback { order, ref payment } => run(&ChargeBack { order, payment }),
+            Self::ReverseChargeback { order, ref payment } => run(&ReverseChargeback { order, payment }),
+            Self::ReleaseRefund { order, refund: ref owed, amount } => {
+                run(&ReleaseRefund { order, owed, amount })
+            }
+            Self::DismissRefund { order, refund: ref owed } => run(&DismissRefund { order, owed }),
+            Self::AmendDelivery { transfer, qty, expected_at } => run(&AmendDelivery {
+                transfer,
+                qty: qty.get(),
+                expected_at,
+                conditions: options.conditions(),
+            }),
+            Self::ShipRequest { transfer, qty } => run(&ShipRequest { transfer, qty }),
+            Self::Merge(ref merge) => run(&MergeItem { merge, if_version: options.tagged.if_version }),
+            Self::SetScaleLabels { ref rules } => run(&SetScaleLabels { rules }),
+            Self::SetStopSale { ref item, ref reason } => run(&SetStopSale { item, reason: reason.as_ref() }),
+            Self::SetLaunch { ref item, starts_at, limit_per_owner } => {
+                run(&SetLaunch { item, starts_at, limit_per_owner })
+            }
+            Self::EndLaunch { ref item } => run(&EndLaunch { item }),
+            Self::RotateKey { ref name, secret, overlap_ms } => run(&RotateKey { name, secret, overlap_ms }),
+            Self::ExpireSecrets { ref name, number } => run(&ExpireSecrets { name, number }),
+            Self::Agree(ref rows) => run(&Agree { rows }),
+            Self::WithdrawAgreement { run: id, ref store, ref items } => {
+                run(&WithdrawAgreement { run: id, store, items })
+            }
+            Self::PauseWriteBack { ref store, paused } => run(&PauseWriteBack { store, paused }),
+            Self::PutStore { ref store, ref change } => run(&PutStore { store, change }),
+            Self::DeleteStore { ref store } => run(&DeleteStore { store }),
         }
     }
 }

@@ -160,41 +160,6 @@ tagged! {
     }
 }
 
-impl TaggedOptions {
-    /// The model version that the options need, if any is set.
-    pub(crate) const fn model_version(&self) -> u32 {
-        if self.if_record_version.is_some() || self.refund_failed || self.item_patch.is_some() {
-            11
-        } else if self.if_short.is_some()
-            || !self.expected_lines.is_empty()
-            || self.merge
-            || self.paid
-            || self.order_events
-            || self.receipt_notices.is_some()
-            || self.blind
-            || matches!(&self.item_details, Some(details) if details.cost_from.is_some() || details.costs.is_some())
-        {
-            10
-        } else if self.reporter.is_some()
-            || self.order_reference.is_some()
-            || self.qty_counts.is_some()
-            || self.letter_cause.is_some()
-            || self.agent_report.is_some()
-            || !self.closed_notices.is_empty()
-            || self.item_details.is_some()
-            || self.requested
-            || self.require_known_stores.is_some()
-            || self.deficit > 0
-            || self.undoable
-            || self.hold_refund
-        {
-            9
-        } else {
-            8
-        }
-    }
-}
-
 /// The stores that a caller is restricted to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Scope {
@@ -211,7 +176,7 @@ pub struct Qualified {
     pub(crate) scope: Option<Scope>,
     /// The only row on which a confirm or release of a whole hold may act.
     pub(crate) only_row: Option<RowKey>,
-    /// Whether a tagged option is set, for `const` functions.
+    /// Whether a tagged option is set. It saves comparing all of them with their defaults.
     pub(crate) is_tagged: bool,
 }
 
@@ -422,7 +387,7 @@ impl Command {
     }
 
     /// Facts carry their own time, and their store is fixed.
-    const fn can_be_qualified(&self) -> bool {
+    fn can_be_qualified(&self) -> bool {
         match self.properties().target {
             Target::NewHold(_)
             | Target::Hold(_)

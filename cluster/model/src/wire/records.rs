@@ -167,7 +167,7 @@ impl Command {
     }
 
     /// The hold that this command names.
-    pub(crate) const fn hold(&self) -> Option<HoldId> {
+    pub(crate) fn hold(&self) -> Option<HoldId> {
         if let Target::NewHold(hold) | Target::Hold(hold) = self.properties().target {
             Some(hold)
         } else {
@@ -176,7 +176,7 @@ impl Command {
     }
 
     /// The transfer that this command names.
-    pub(crate) const fn transfer(&self) -> Option<TransferId> {
+    pub(crate) fn transfer(&self) -> Option<TransferId> {
         if let Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) = self.properties().target {
             Some(transfer)
         } else {
@@ -185,12 +185,12 @@ impl Command {
     }
 
     /// The API key that this command names.
-    pub(crate) const fn api_key(&self) -> Option<&Actor> {
+    pub(crate) fn api_key(&self) -> Option<&Actor> {
         if let Target::ApiKey(name) = self.properties().target { Some(name) } else { None }
     }
 
     /// The order that this command names.
-    pub(crate) const fn order(&self) -> Option<OrderId> {
+    pub(crate) fn order(&self) -> Option<OrderId> {
         if let Target::Order(order) = self.properties().target { Some(order) } else { None }
     }
 }

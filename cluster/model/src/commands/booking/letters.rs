@@ -2,71 +2,29 @@
 
 use crate::commands::{Decision, Step, Success};
 use crate::dedup::StoredOutcome;
-use crate::tables::registry::DeadLetter;
-use crate::tables::registry::RegistryRecord;
-use crate::{DeadLetterId, Inventory, LetterAction, LetterCause, LetterStatus, Outcome, Refusal};
+use crate::tables::registry::{DeadLetter, RegistryRecord};
+use crate::{
+    DeadLetterId, Direction, Inventory, LetterBody, LetterCause, LetterStatus, Outcome, Reason, Refusal,
+    StoreId,
+};
+
+pub struct NewLetter<'a> {
+    pub id: DeadLetterId,
+    pub store: &'a StoreId,
+    pub direction: Direction,
+    pub reason: &'a Reason,
+    pub body: &'a LetterBody,
+    pub cause: Option<&'a LetterCause>,
+}
 
 impl Inventory {
-    pub(crate) fn act_on_letter(
-        &mut self,
-        step: &Step,
-        id: DeadLetterId,
-        found: Option<u32>,
-        action: &LetterAction,
-        cause: Option<&LetterCause>,
-    ) -> Decision {
-        let known = found.ok_or(Refusal::UnknownDeadLetter { letter: id });
-        match action {
-            LetterAction::Keep { store, direction, reason, body } => {
-                let letter = DeadLetter {
-                    id,
-                    store: store.clone(),
-                    direction: *direction,
-                    status: LetterStatus::Dead,
-                    reason: reason.clone(),
-                    body: body.clone(),
-                    at: self.clock.now,
-                    number: 0,
-                    at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
-                    cause: cause.filter(|_| self.rules().typed_letter_causes).cloned().map(Box::new),
-                };
-                let Some(ix) = found else { return self.keep_letter(letter) };
-                if self.letter_room(&letter.summary()) != self.letter_room(&self.letters.get(ix).summary()) {
-                    self.check_letter_room(&letter)?;
-                }
-                // The redelivery of a requeued letter has failed.
-                self.change_letter(ix, |known| {
-                    known.status = letter.status;
-                    known.reason = letter.reason;
-                    known.cause = letter.cause;
-                });
-                Ok(Success::applied(Outcome::DeadLetter(id)))
-            }
-            LetterAction::Requeue => {
-                self.change_letter(known?, |known| known.status = LetterStatus::Requeued);
-                Ok(Success::applied(Outcome::DeadLetter(id)))
-            }
-            LetterAction::Remove => {
-                // As after a void, the event books nothing if its store sends it again.
-                if let Some(event) = self.discarded_event(id)
-                    && self.known_event(step, event).is_none()
-                {
-                    self.remember_event(event, 0, StoredOutcome::voided());
-                }
-                let letter = self.letters.remove(known?);
-                self.sums.registry = self.sums.registry.wrapping_sub(letter.digest());
-                Ok(Success::applied(Outcome::DeadLetterRemoved(id)))
-            }
-        }
-    }
-
     /// Allocates the creation number of a subscription, a dead letter or a report without an event id.
     pub(crate) fn next_number(&mut self) -> u64 {
         self.clock.last_number += 1;
         self.clock.last_number
     }
 
-    fn keep_letter(&mut self, letter: DeadLetter) -> Decision {
+    fn insert_letter(&mut self, letter: DeadLetter) -> Decision {
         let limit_bytes = self.config.max_dead_letter_bytes;
         if letter.body.as_bytes().len() as u64 > limit_bytes {
             return Err(Refusal::DeadLetterTooLarge { limit_bytes });
@@ -94,5 +52,57 @@ impl Inventory {
         self.letters.change(ix, change);
         let after = self.letters.get(ix).digest();
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
+    }
+
+    /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.
+    pub(crate) fn pin_letter_times(&mut self) {
+        let (_, offset_ms) = self.clock.utc();
+        let slots: Vec<u32> =
+            self.letters.after(None, 0).filter_map(|letter| self.letters.find(letter.id.uuid())).collect();
+        for ix in slots {
+            self.change_letter(ix, |letter| letter.at_utc = Some(letter.at.to_utc(offset_ms)));
+        }
+    }
+
+    /// Stores a dead letter. If its id is known, the redelivery of that letter has failed, and it gets the new reason and cause.
+    pub(crate) fn keep_letter(&mut self, new: &NewLetter<'_>) -> Decision {
+        let letter = DeadLetter {
+            id: new.id,
+            store: new.store.clone(),
+            direction: new.direction,
+            status: LetterStatus::Dead,
+            reason: new.reason.clone(),
+            body: new.body.clone(),
+            at: self.clock.now,
+            number: 0,
+            at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
+            cause: new.cause.filter(|_| self.rules().typed_letter_causes).cloned().map(Box::new),
+        };
+        let Some(ix) = self.letters.find(new.id.uuid()) else { return self.insert_letter(letter) };
+        if self.letter_room(&letter.summary()) != self.letter_room(&self.letters.get(ix).summary()) {
+            self.check_letter_room(&letter)?;
+        }
+        self.change_letter(ix, |known| {
+            known.status = letter.status;
+            known.reason = letter.reason;
+            known.cause = letter.cause;
+        });
+        Ok(Success::applied(Outcome::DeadLetter(new.id)))
+    }
+
+    /// Deletes a dead letter. If it has a refused event, that books nothing if its store sends it again, as after a void.
+    pub(crate) fn remove_letter(&mut self, step: &Step, id: DeadLetterId) -> Decision {
+        if let Some(event) = self.discarded_event(id)
+            && self.known_event(step, event).is_none()
+        {
+            self.remember_event(event, 0, StoredOutcome::voided());
+        }
+        let letter = self.letters.remove(self.known_letter(id)?);
+        self.sums.registry = self.sums.registry.wrapping_sub(letter.digest());
+        Ok(Success::applied(Outcome::DeadLetterRemoved(id)))
+    }
+
+    pub(crate) fn known_letter(&self, id: DeadLetterId) -> Result<u32, Refusal> {
+        self.letters.find(id.uuid()).ok_or(Refusal::UnknownDeadLetter { letter: id })
     }
 }

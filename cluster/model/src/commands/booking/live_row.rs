@@ -78,4 +78,14 @@ impl Inventory {
         }
         ix
     }
+
+    pub(crate) fn check_version(&self, ix: RowSlot, expected: Option<u64>) -> Result<(), Refusal> {
+        let current_version = self.rows.get(ix).version.get();
+        match expected {
+            Some(expected) if expected != current_version => {
+                Err(Refusal::VersionConflict { current_version })
+            }
+            _ => Ok(()),
+        }
+    }
 }

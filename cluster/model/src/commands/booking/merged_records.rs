@@ -2,7 +2,7 @@
 //! record may be archived by then, and follows when a command next changes it.
 
 use crate::tables::{Hold, HoldLine, HoldSlot, Order, OrderSlot, RowSlot, Transfer, TransferSlot};
-use crate::{ArchiveId, Command, Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
+use crate::{ArchiveId, Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
 
 /// A copy of a record, with its slot. An order goes with its current hold.
 #[derive(PartialEq)]
@@ -12,16 +12,15 @@ pub enum RecordCopy {
 }
 
 impl Inventory {
-    /// Runs `rule` while the records that `command` needs, and those `marked` for it, are up to date with the merges. Those that it does not change get their
+    /// Runs `rule` while `records` refer to the rows that merges have moved their goods to. Those that it does not change get their
     /// old rows back, so that a refusal or a retry leaves the state as it was.
     pub(crate) fn with_merged_records<T>(
         &mut self,
-        command: &Command,
-        marked: Vec<ArchiveId>,
+        records: Vec<ArchiveId>,
         rule: impl FnOnce(&mut Self) -> T,
     ) -> T {
         let mut repointed = Vec::new();
-        for id in self.needed_records(command).chain(marked) {
+        for id in records {
             if let Some(before) = self.repoint_record(id) {
                 repointed.push((id, before, self.copy_record(id)));
             }

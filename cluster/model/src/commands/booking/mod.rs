@@ -2,8 +2,9 @@
 
 mod agreed_counts;
 pub mod book;
+pub mod content;
 mod dating;
-mod letters;
+pub mod letters;
 pub mod lines;
 mod list_upkeep;
 pub mod live_row;
@@ -15,4 +16,5 @@ mod recent;
 mod run_changes;
 pub mod step;
 pub mod success;
+pub mod terms;
 pub mod units;

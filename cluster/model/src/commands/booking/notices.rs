@@ -1,24 +1,21 @@
 //! Notices: the dead letters that tell a person of something which was booked and needs a decision.
 
+use super::letters::NewLetter;
 use crate::commands::Step;
+use crate::types::stores::letter::POSSIBLE_DOUBLE_RECEIPT;
 use crate::{
-    CauseCode, DeadLetterId, Direction, Inventory, ItemId, LetterAction, LetterBody, LetterCause, LetterKind,
-    Reason, StoreId,
+    CauseCode, DeadLetterId, Direction, Inventory, ItemId, LetterBody, LetterCause, LetterKind, Reason,
+    RowKey, StoreId, notice_id,
 };
 
 pub enum Notice {
-    Raise(DeadLetterId, LetterAction, Box<LetterCause>),
+    Raise { id: DeadLetterId, store: StoreId, cause: Box<LetterCause>, reason: Reason, body: LetterBody },
     Close(DeadLetterId),
 }
 
 impl Notice {
     pub fn raise(id: DeadLetterId, store: StoreId, cause: LetterCause, reason: Reason, body: String) -> Self {
-        let body = LetterBody::new(body.into_bytes());
-        Self::Raise(
-            id,
-            LetterAction::Keep { store, direction: Direction::FromStore, reason, body },
-            Box::new(cause),
-        )
+        Self::Raise { id, store, cause: Box::new(cause), reason, body: LetterBody::new(body.into_bytes()) }
     }
 }
 
@@ -60,15 +57,17 @@ impl Inventory {
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
         for notice in std::mem::take(&mut step.notices) {
-            let (id, action, cause) = match notice {
-                Notice::Raise(id, keep, cause) => (id, keep, Some(cause)),
-                Notice::Close(id) => (id, LetterAction::Remove, None),
-            };
-            let result =
-                self.act_on_letter(step, id, self.letters.find(id.uuid()), &action, cause.as_deref());
-            // The command stands even if its notice does not fit. A notice that it closes may never have been stored.
-            if result.is_err() && cause.is_some() {
-                self.count_dropped_notice();
+            match &notice {
+                Notice::Raise { id, store, cause, reason, body } => {
+                    let direction = Direction::FromStore;
+                    let letter = NewLetter { id: *id, store, direction, reason, body, cause: Some(cause) };
+                    // The command stands even if its notice does not fit.
+                    if self.keep_letter(&letter).is_err() {
+                        self.count_dropped_notice();
+                    }
+                }
+                // The notice may never have been stored.
+                Notice::Close(id) => _ = self.remove_letter(step, *id),
             }
         }
     }
@@ -79,4 +78,9 @@ impl Inventory {
             self.clock.dropped_notices = Some((earlier + 1, self.clock.utc().0));
         }
     }
+}
+
+/// A row has one notice, however many of its deliveries are in doubt, and for whichever cause.
+pub fn receipt_notice_id(row: &RowKey) -> DeadLetterId {
+    notice_id(POSSIBLE_DOUBLE_RECEIPT, &[row.store.as_str(), row.item.as_str()].join("\0"))
 }

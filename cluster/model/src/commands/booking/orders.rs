@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use crate::collections::btree::set_of;
-use crate::commands::{Attribution, Step};
+use crate::commands::{Attribution, Content, Retry, Step, retry_or};
 use crate::tables::orders::OrderTags;
 use crate::tables::{HoldSlot, Order, OrderSlot, Undo};
 use crate::{
-    Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderStatus, Payment, Record, Refusal,
-    StoreId,
+    Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Payment, Record,
+    Refusal, StoreId,
 };
 
 impl Inventory {
@@ -146,5 +146,11 @@ impl Inventory {
     pub(crate) fn order_with_hold(&self, ix: HoldSlot) -> Option<OrderSlot> {
         let hold = self.holds.get(ix);
         self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
+    }
+
+    /// Recognises the retry of a command that adds `part` to an order, such as a fulfillment or a refund.
+    pub(crate) fn retry_of_part(&self, ix: OrderSlot, part: OrderPart, request: &impl Content) -> Retry {
+        let Some((content, seq)) = self.orders.get(ix).part(&part) else { return Ok(None) };
+        retry_or(self.has_content(content, request), ix, seq.0, Refusal::PartExists { part })
     }
 }

@@ -1,31 +1,13 @@
 //! Records what an undoable command of a run replaces.
 
-use crate::{Action, Command, Inventory, LetterBody, Recorded, RunChange, RunId, codec};
+use crate::{Inventory, ItemId, LetterBody, Recorded, RunChange, RunId, StoreId, codec};
 
 impl Inventory {
-    /// Starts the record of a command that sets a row's settings or a catalog entry.
+    /// Starts the record of a change to the settings of an item's row in `store`, or else to its catalog entry.
     #[cold]
-    pub(crate) fn begin_change(&self, command: &Command) -> Option<RunChange> {
-        let (store, item) = match command.plain() {
-            Command::SetPolicy { store, item, .. }
-            | Command::SetLowStock { store, item, .. }
-            | Command::RetireSku { store, item, remove: false }
-            | Command::ReactivateSku { store, item } => (Some(store), item),
-            Command::PutCatalogItem(entry) => (None, &entry.item),
-            Command::DeleteCatalogItem { item } => (None, item),
-            Command::Action(action) => match &**action {
-                Action::SetStopSale { item, .. } => (None, self.final_id(item)),
-                _ => return None,
-            },
-            _ => return None,
-        };
+    pub(crate) fn begin_change(&self, store: Option<&StoreId>, item: &ItemId) -> RunChange {
         let before = self.recorded(store, item);
-        Some(RunChange {
-            store: store.cloned(),
-            item: Some(item.clone()),
-            before,
-            after: Recorded::default(),
-        })
+        RunChange { store: store.cloned(), item: Some(item.clone()), before, after: Recorded::default() }
     }
 
     /// Appends the record to those of `run`, unless the command has changed nothing.

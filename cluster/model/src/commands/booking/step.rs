@@ -13,11 +13,10 @@ use crate::tables::rows::Number;
 use crate::tables::transfers::ItemSums;
 use crate::tables::{DigestKind, Hold, HoldSlot, RowSlot, Transfer, TransferSlot, Undo};
 use crate::types::values::signal::StockLevel;
-use crate::wire::qualified::Scope;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Command, Description, HoldKind, Inventory, ItemId, Movement,
-    MovementDetail, MovementKind, OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference,
-    Refusal, Reporter, Request, RowKey, Seq, StoreId, TransferStatus,
+    Actor, ArchiveId, ArchivedRecord, Description, HoldKind, Inventory, ItemId, Movement, MovementDetail,
+    MovementKind, OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference, Refusal,
+    Reporter, Request, RowKey, Seq, StoreId, TransferStatus,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -64,9 +63,7 @@ impl Step {
     /// Takes note of a request's list of stores. Later requests can refer to it, even if this one is a retry.
     #[inline]
     pub fn note_scope(&mut self, request: &Request) {
-        if let Command::Qualified(qualified) = &request.command
-            && let Some(Scope::Stores(stores)) = &qualified.scope
-        {
+        if let Some(stores) = request.command.listed_scope() {
             self.scope = Some((request.actor.clone(), Arc::clone(stores)));
         }
     }
@@ -187,8 +184,15 @@ pub struct Attribution<'a> {
     pub is_scoped: bool,
     /// Whether a launch binds the request even if it says that its goods have left.
     pub within_launches: bool,
-    /// See [`crate::TaggedOptions::row_receipt`].
+    /// Whether a receipt came on a row's route, and not as a store's event.
     pub is_row_receipt: bool,
+}
+
+impl<'a> Attribution<'a> {
+    /// The attribution with the reason and the reference that a command states.
+    pub fn with_note(self, reason: impl Into<Option<&'a Reason>>, reference: Option<&'a Reference>) -> Self {
+        Self { reason: reason.into(), reference, ..self }
+    }
 }
 
 /// A borrowed row key.

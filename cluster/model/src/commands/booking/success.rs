@@ -33,6 +33,30 @@ impl From<Outcome> for OutcomeRef {
     }
 }
 
+impl From<RowSlot> for OutcomeRef {
+    fn from(ix: RowSlot) -> Self {
+        Self::Row(ix)
+    }
+}
+
+impl From<HoldSlot> for OutcomeRef {
+    fn from(ix: HoldSlot) -> Self {
+        Self::Hold(ix)
+    }
+}
+
+impl From<TransferSlot> for OutcomeRef {
+    fn from(ix: TransferSlot) -> Self {
+        Self::Transfer(ix)
+    }
+}
+
+impl From<OrderSlot> for OutcomeRef {
+    fn from(ix: OrderSlot) -> Self {
+        Self::Order(ix)
+    }
+}
+
 impl Success {
     pub fn applied(what: impl Into<OutcomeRef>) -> Self {
         Self { what: what.into(), repeats: None, last: None }

@@ -1,9 +1,8 @@
-//! The rules for what belongs to the whole cluster. None of them moves stock.
+//! The commands that administer the cluster. None of them moves stock.
 
-mod admin;
-mod api_keys;
-mod archive;
-mod groups;
-mod heartbeats;
-mod registry;
-mod retention;
+pub mod begin_batch;
+pub mod configure;
+pub mod raise_model_version;
+pub mod tick;
+pub mod trim_archive;
+pub mod trim_ledger;

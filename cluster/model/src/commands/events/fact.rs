@@ -1,15 +1,50 @@
-//! Reports a sale, a receipt or a count.
+//! Reports a sale, a receipt or a count of one item. `rows::facts` books it, unless it is for a kit, an order or a delivery.
 
 use crate::commands::booking::lines::{merge_lines, part_of};
 use crate::commands::pairing::notices::notify_of_unknown_order;
-use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::commands::{Attribution, Context, Decision, Handler, RowName, Step, Success};
 use crate::tables::recent::events::EventKind;
 use crate::types::stores::fact::FactRef;
-use crate::{Conflict, FactKind, Inventory, Line, ReceiptKind, Refusal};
+use crate::{Conflict, CountBasis, FactKind, Inventory, Line, Properties, ReceiptKind, Refusal, Target};
+
+pub struct ReportFact<'a> {
+    pub fact: FactRef<'a>,
+    /// Whether a receipt settles the delivery that its reference names. Those of an import do not.
+    pub may_match: bool,
+    /// What the leader looked up for a count, before model version 3.
+    pub basis: Option<&'a CountBasis>,
+}
+
+impl<'a> Handler<'a> for ReportFact<'a> {
+    fn properties(&self) -> Properties<'a> {
+        let FactRef { store, item, kind, occurred_at, event, .. } = self.fact;
+        let is_past_count =
+            matches!(kind, FactKind::Count { as_of_seq, .. } if as_of_seq.is_some() || occurred_at.is_some());
+        Properties {
+            idempotent: event.is_some(),
+            needs_lookup: is_past_count,
+            ..super::fact_properties(Target::Row(store, item), kind)
+        }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        self.fact.event.map(|event| event.id.as_str()).into_iter().for_each(visit);
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let fact = &self.fact;
+        state.check_store(fact.store, fact.event.is_none().then_some(fact.item))?;
+        let by = cx.by.with_note(fact.reason, fact.reference);
+        if !state.rules().timed_facts {
+            return state.report_on_arrival(step, by, fact, self.basis);
+        }
+        state.report_fact(step, by, fact, self.may_match)
+    }
+}
 
 impl Inventory {
     /// With `may_match`, a receipt settles the delivery that its reference names.
-    pub(crate) fn report_fact(
+    pub(super) fn report_fact(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -34,7 +69,7 @@ impl Inventory {
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
         if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
             self.book_change(step, by, ix, fact, qty, receipt)?;
-            return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+            return Ok(Success::applied(ix.slot()));
         }
         let report = self.report_of_fact(by, fact, false)?;
         if report.goods.is_empty() {

@@ -6,11 +6,9 @@
 use std::collections::BTreeSet;
 
 use crate::collections::btree::set_of;
-use crate::commands::op::Op;
-use crate::commands::op::subject::Subject;
 use crate::commands::pairing::file::DocumentSlot;
 use crate::commands::reversals::tracking::MATCHED_REASON;
-use crate::commands::{Attribution, Step};
+use crate::commands::{Attribution, Sequel, Step, Subject};
 use crate::tables::recent::Class;
 use crate::tables::recent::events::{EventKind, Sender};
 use crate::tables::{IndexKey, TrackedEvent};
@@ -20,34 +18,26 @@ use crate::{
 };
 
 impl Inventory {
-    /// Books what a command, whose records start at position `first`, has made possible for earlier reports.
+    /// Books the earlier reports that were waiting for what a command has done to its `document`. Its records start at position `first`.
     #[inline]
-    pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, op: &Op<'_>, subject: Subject) {
+    pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, sequel: Sequel, document: Subject) {
         if !self.rules().filed_reports {
-            return self.settle_tracked_after(step, first, op, subject);
+            return self.settle_tracked_after(step, first);
         }
         if self.recent.weight(Class::Prepaid) > 0 {
             self.date_missed_goods(step, first);
         }
-        match (op, subject) {
-            // A report has been reconciled with the others already.
-            _ if op.is_report() => {}
-            (Op::Ship(shipment), _) => {
-                if let Some(ix) =
-                    self.transfers.find(shipment.id).filter(|&ix| !self.transfers.get(ix).is_request())
-                {
-                    self.review_deliveries(step, ix);
-                }
-            }
-            (_, Subject::Order(ix)) => self.review_reports(step, DocumentSlot::Order(ix)),
-            (_, Subject::Transfer(ix)) if self.transfers.get(ix).is_request() => {}
-            (_, Subject::Transfer(ix)) => self.review_deliveries(step, ix),
-            _ if self.recent.has_pending() || matches!(op, Op::Reverse(_) | Op::Action(..)) => {
+        match document {
+            _ if sequel == Sequel::Reconciled => {}
+            Subject::Order(ix) => self.review_reports(step, DocumentSlot::Order(ix)),
+            Subject::Transfer(ix) if self.transfers.get(ix).is_request() => {}
+            Subject::Transfer(ix) => self.review_deliveries(step, ix),
+            _ if self.recent.has_pending() || sequel == Sequel::SettleChanged => {
                 for document in changed_documents(step, first) {
                     self.settle_document(step, document);
                 }
             }
-            _ => {}
+            Subject::Hold(_) | Subject::Absent => {}
         }
     }
 

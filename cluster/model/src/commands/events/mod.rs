@@ -1,9 +1,23 @@
-//! The rules for store events that name a document, and for taking back mistakes.
+//! What stores report: sales, receipts, counts and other events, and the voids and reversals that take them back.
 
-mod fact;
+pub mod fact;
 pub mod matching;
 mod reports;
-mod reverse;
-mod store_events;
+pub mod reverse;
+pub mod store_event;
 mod substitution;
 pub mod voids;
+
+use crate::commands::Sequel;
+use crate::{FactKind, Properties, ReceiptKind, Role, Target};
+
+/// The properties of a command that reports a fact of this `kind`, whether it names an item or a code.
+const fn fact_properties(target: Target<'_>, kind: FactKind) -> Properties<'_> {
+    Properties {
+        for_till: matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return)),
+        for_floor: !matches!(kind, FactKind::Sale(_)),
+        corrected_rows: matches!(kind, FactKind::Count { .. }) as usize,
+        sequel: Sequel::Reconciled,
+        ..Properties::new(Role::Stock, target)
+    }
+}

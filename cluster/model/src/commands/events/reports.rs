@@ -97,7 +97,7 @@ impl Report {
 }
 
 impl Inventory {
-    pub(super) fn report_of_fact(
+    pub(crate) fn report_of_fact(
         &self,
         by: Attribution<'_>,
         fact: &FactRef<'_>,
@@ -127,7 +127,7 @@ impl Inventory {
         Ok(self.with_named_order(by, Report { goods, occurred_at: fact.occurred_at, ..report }))
     }
 
-    pub(super) fn report_of_event(
+    pub(crate) fn report_of_event(
         &self,
         by: Attribution<'_>,
         event: &StoreEvent,

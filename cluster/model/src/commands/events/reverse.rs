@@ -1,32 +1,90 @@
-//! Reverses a movement.
+//! Says that a movement never happened.
 
+use crate::admission::work::SCANNED;
 use crate::commands::booking::originals::irreversible;
-use crate::commands::op::content::content_hash;
 use crate::commands::reversals::reversal::OnReturned;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{
+    Context, Decision, Handler, InScope, Retry, Scale, Sequel, Step, Success, Work, content_hash,
+};
+use crate::tables::Order;
 use crate::types::ledger::reversal::Document;
 use crate::wire::key::reversal_id;
-use crate::{Inventory, Irreversible, Refusal, ReversalLookup, Reverse};
+use crate::{
+    Inventory, Irreversible, MovementKind, Properties, Refusal, ReversalLookup, Reverse, Role, ScopeCheck,
+    Target,
+};
 
-impl Inventory {
-    pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
+pub struct ReverseMovement<'a> {
+    pub request: &'a Reverse,
+}
+
+impl<'a> Handler<'a> for ReverseMovement<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            idempotent: true,
+            needs_lookup: true,
+            for_floor: true,
+            sequel: Sequel::SettleChanged,
+            ..Properties::new(Role::Stock, Target::Movement(self.request.seq))
+        }
+    }
+
+    /// The originals are attached after the node's check, so only `apply` sees them.
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        ReversalLookup::originals(self.request.lookup.as_ref())
+            .iter()
+            .try_for_each(|original| check.store(&original.row.store))
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        let originals = ReversalLookup::originals(self.request.lookup.as_ref());
+        // The block of a return releases its units row by row.
+        let has_block = |order: &Order| order.returns().iter().any(|known| known.block.is_some());
+        let is_blocked = scale
+            .record
+            .and_then(|id| scale.admission.read_record(id, |_, order| order.is_some_and(has_block)));
+        let returned =
+            originals.iter().filter(|it| it.kind == MovementKind::Received && is_blocked == Some(true));
+        let reversing = scale.reversing(originals.len() as u64) + (returned.count() as u64).pow(2) * SCANNED;
+        Work { movements: 0, ..scale.once().plus(reversing) }
+    }
+
+    /// A reversal is identified by its reason.
+    fn retry(&self, state: &Inventory, step: &Step, _: &Context<'_>) -> Retry {
+        let originals = ReversalLookup::originals(self.request.lookup.as_ref());
+        let Some(last) = originals.last().filter(|_| originals.iter().all(|it| state.is_reversed(step, it)))
+        else {
+            return Ok(None);
+        };
+        let mut markers = originals.iter().filter_map(|it| state.known_event(step, reversal_id(it.seq)));
+        let marker = markers.rfind(|it| it.fingerprint == content_hash(&self.request.reason));
+        let row = state.find_row(&last.row.store, &state.stocked_as(&last.row.store, &last.row.item));
+        Ok(row.zip(marker).map(|(row, marker)| Success::unchanged(row, marker.outcome.records().1)))
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let request = self.request;
+        let by = cx.by.with_note(&request.reason, None);
         let originals = match &request.lookup {
             Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
-            Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: state.clock.last_seq }),
             Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
             Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
         };
-        if let Some(decision) = self.reverse_filed(step, by, request, originals) {
+        if let Some(decision) = state.reverse_filed(step, by, request, originals) {
             return decision;
         }
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = content_hash(&request.reason);
         // The event has been booked again since the look-up.
-        if self.recent.rebooked(request.seq).is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
+        if state
+            .recent
+            .rebooked(request.seq)
+            .is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
         {
             return Err(Refusal::StaleLookup);
         }
-        if self
+        if state
             .recent
             .event_with(request.seq)
             .is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty())
@@ -34,22 +92,22 @@ impl Inventory {
             return Err(irreversible(Irreversible::SoldAtPayment));
         }
         if let Some(withdrawal) = &last.withdrawal
-            && self.known_event(step, reversal_id(last.seq)).is_none()
+            && state.known_event(step, reversal_id(last.seq)).is_none()
         {
-            let row = self.withdraw_count(step, by, last, withdrawal, content)?;
-            self.drop_reversed(step, originals);
-            return Ok(Success::applied(OutcomeRef::Row(row)));
+            let row = state.withdraw_count(step, by, last, withdrawal, content)?;
+            state.drop_reversed(step, originals);
+            return Ok(Success::applied(row));
         }
-        let planned = self.plan_reversals(step, originals, OnReturned::Refuse)?;
+        let planned = state.plan_reversals(step, originals, OnReturned::Refuse)?;
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
-        self.book_reversals(step, by, &planned, None, content);
-        let last = self.rules().filed_reports.then_some(self.clock.last_seq);
-        self.drop_reversed(step, originals);
+        state.book_reversals(step, by, &planned, None, content);
+        let last = state.rules().filed_reports.then_some(state.clock.last_seq);
+        state.drop_reversed(step, originals);
         if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document)
-            && !self.rules().filed_reports
+            && !state.rules().filed_reports
         {
-            self.review_pairs(step, order);
+            state.review_pairs(step, order);
         }
-        Ok(Success { last, ..Success::applied(OutcomeRef::Row(row.slot())) })
+        Ok(Success { last, ..Success::applied(row.slot()) })
     }
 }

@@ -4,14 +4,12 @@
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::commands::Step;
 use crate::commands::booking::lines::part_of;
 use crate::commands::booking::units::{Units, row_of};
-use crate::commands::op::content::content_hash;
-use crate::commands::op::requests::{Conditions, Terms};
 use crate::commands::pairing::booking::moved::Move;
 use crate::commands::pairing::file::DocumentSlot;
 use crate::commands::reversals::documents::unused_id;
+use crate::commands::{Conditions, Step, Terms, content_hash};
 use crate::tables::OrderSlot;
 use crate::tables::orders::rare::Substitution;
 use crate::tables::recent::events::Report;

@@ -4,7 +4,6 @@
 use super::reports::scanned_fact;
 use crate::commands::booking::notices::{Notice, notice_cause};
 use crate::commands::booking::originals::irreversible;
-use crate::commands::op::{Op, Operation};
 use crate::commands::reversals::tracking::MATCHED;
 use crate::commands::{Attribution, Step};
 use crate::dedup::StoredOutcome;
@@ -13,9 +12,9 @@ use crate::tables::recent::events::{EventKind, MAX_VOID_CHAIN, Report};
 use crate::types::stores::fact::FactRef;
 use crate::wire::key::{event_id, reversal_id};
 use crate::{
-    ArchiveId, Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Inventory, Irreversible,
-    MovementKind, Original, Reason, ReasonCode, Refusal, Request, ReversalLookup, Seq, StoreEvent,
-    StoreEventKind, StoreId,
+    Actor, ArchiveId, Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Inventory, Irreversible,
+    MovementKind, Original, Reason, ReasonCode, Refusal, ReversalLookup, Seq, StoreEvent, StoreEventKind,
+    StoreId,
 };
 
 /// The reason of a void that states none.
@@ -241,21 +240,14 @@ impl Inventory {
         Ok(())
     }
 
-    /// Keeps an event that arrives after its void, in case that is voided. One with an unknown code is refused, as it
-    /// would be on time.
-    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
-        let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
-        let (report, voided_id) = match op {
-            Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
-            // It has no goods to book later.
-            Op::Event(StoreEvent { kind: StoreEventKind::Substitution { .. }, .. }) => return Ok(()),
-            Op::Event(event) => (
-                self.report_of_event(by, event, tagged.seq_is_last_seen),
-                if let StoreEventKind::Void { event } = &event.kind { Some(event.clone()) } else { None },
-            ),
-            _ => return Ok(()),
-        };
-        let mut report = report?;
+    /// Keeps the `report` of an event that arrives after its void, in case that is voided. If the event is itself a void, `voided_id`
+    /// is the event that it names.
+    pub(crate) fn set_aside(
+        &mut self,
+        id: u128,
+        mut report: Report,
+        voided_id: Option<EventId>,
+    ) -> Result<(), Refusal> {
         self.check_hold_limits(report.goods.len(), None)?;
         if let Some(event) = self.recent.events().get(id) {
             report.occurred_at = report.occurred_at.min(Some(self.clock.utc().0));
@@ -272,18 +264,14 @@ impl Inventory {
         step: &mut Step,
         id: u128,
         (first, last): (usize, Seq),
-        request: &Request,
+        (event, actor): (&EventId, Option<&Actor>),
     ) {
         if step.voided.contains_key(&id) {
             step.voided.insert(id, Some(self.originals_in(step, first, last)));
         }
-        if let Some((_, event)) = request
-            .command
-            .event()
-            .filter(|_| self.recent.events().get(id).is_some_and(TrackedEvent::is_awaited))
-        {
+        if self.recent.events().get(id).is_some_and(TrackedEvent::is_awaited) {
             let booked = self.originals_in(step, first, last);
-            let report = Report::of_originals(&event.id, request.actor.as_ref(), &booked);
+            let report = Report::of_originals(event, actor, &booked);
             self.track_event(
                 step,
                 id,

@@ -14,9 +14,8 @@
 //! basket lacks the components for them.
 
 use crate::collections::btree::map_of;
-use crate::commands::Step;
 use crate::commands::booking::lines::MergedLine;
-use crate::commands::op::requests::Terms;
+use crate::commands::{Step, Terms};
 use crate::tables::catalog::Components;
 use crate::tables::recent::Class;
 use crate::tables::recent::keys::DerivedId;

@@ -1,35 +1,81 @@
-//! Blocked stock: holds that keep damaged, quarantined or recalled units off sale until they are released or written off.
+//! Takes units off sale in a *block*: a hold without a deadline, for goods that are damaged, quarantined or recalled.
 
-use super::ending::LinePart;
 use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::op::Timing;
-use crate::commands::op::requests::{BlockRequest, Conditions, Part};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{
+    Attribution, Content, Context, Decision, Handler, LineOrder, OutcomeRef, Retry, Scale, SentHash, Step,
+    Success, Work, content_hash,
+};
 use crate::tables::holds::BlockReason;
 use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{EndedBy, Hold, HoldLine, HoldSlot, RowSlot, Undo, signed};
+use crate::tables::{Hold, HoldLine, HoldSlot, RowSlot, Undo, signed};
 use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Inventory, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine,
+    Cause, ClusterTime, Effect, HoldId, HoldKind, Inventory, Line, MAX_TOTAL, MovementKind, Properties,
+    Reason, Reference, Refusal, Role, Target,
 };
 
-impl Inventory {
-    pub(crate) fn block(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        request: &BlockRequest<'_>,
-    ) -> Decision {
-        let (BlockRequest { hold: id, lines, reason, .. }, content) = (*request, self.content(request));
-        let merged = merge_lines(lines)?;
-        self.check_hold_limits(merged.len(), None)?;
-        let units = self.units_on_rows(&merged)?;
-        for &(row, qty) in &units {
-            self.check_blockable(row, qty)?;
+pub struct Block<'a> {
+    pub hold: HoldId,
+    pub lines: &'a [Line],
+    pub reason: &'a Reason,
+    pub reference: Option<&'a Reference>,
+    pub sent_hash: SentHash,
+}
+
+impl<'a> Handler<'a> for Block<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            lines: Some(self.lines),
+            effect: Effect::Creates,
+            idempotent: !self.hold.uuid().is_nil(),
+            for_floor: true,
+            corrected_rows: self.lines.len(),
+            ..Properties::new(Role::Stock, Target::NewHold(self.hold))
         }
-        Ok(Success::applied(OutcomeRef::Hold(self.make_block(step, by, (id, content), &units, reason))))
     }
 
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        Work { sets_lines: true, ..scale.once() }
+    }
+
+    fn sorted_hash(&self) -> Option<u64> {
+        Some(self.hash(LineOrder::Sorted))
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        state.retry_of_new_hold(cx.subject, self)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let by = cx.by.with_note(self.reason, self.reference);
+
+        let merged = merge_lines(self.lines)?;
+        state.check_hold_limits(merged.len(), None)?;
+        let units = state.units_on_rows(&merged)?;
+        for &(row, qty) in &units {
+            state.check_blockable(row, qty)?;
+        }
+        Ok(Success::applied(OutcomeRef::Hold(state.make_block(
+            step,
+            by,
+            (self.hold, state.content(self)),
+            &units,
+            self.reason,
+        ))))
+    }
+}
+
+impl Content for Block<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
+    fn hash(&self, order: LineOrder) -> u64 {
+        content_hash(&(order.of(self.lines), self.reason, self.reference))
+    }
+}
+
+impl Inventory {
     /// The row slot and quantity of each line. The refusal lists every missing row.
     pub(crate) fn units_on_rows(&self, lines: &[MergedLine<'_>]) -> Result<Vec<(RowSlot, u64)>, Refusal> {
         let (mut units, mut missing) = (Vec::with_capacity(lines.len()), Vec::new());
@@ -107,78 +153,5 @@ impl Inventory {
         let cause = Cause::Hold { hold: id, expires_at: None, order: None };
         let row = self.kept_row(step, by, row);
         self.book(step, by, row, (MovementKind::Blocked, signed(qty), cause));
-    }
-
-    /// Releases or writes off blocked units.
-    pub(crate) fn unblock(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        (part, end): (&Part<'_>, EndedBy),
-        conditions: Conditions,
-        timing: Timing,
-    ) -> Decision {
-        let hold = self.holds.get(ix);
-        if hold.kind != HoldKind::Block {
-            return Err(Refusal::NotABlock { hold: hold.id });
-        }
-        // A part of a block that has ended in the same way is refused below, for exceeding it.
-        if hold.ended_by != Some(end) {
-            self.check_open(ix)?;
-            self.check_conditions(conditions, ix, part.lines)?;
-        }
-        if end == EndedBy::Confirm {
-            self.write_off(step, by, ix, part.merged()?, timing)
-        } else {
-            self.release_parts(step, by, ix, part.merged()?, end)
-        }
-    }
-
-    fn check_on_hand(&self, parts: &[LinePart]) -> Result<(), Refusal> {
-        let short_line = |part: &LinePart| {
-            let available = self.rows.get(part.row).on_hand();
-            (available < signed(part.qty)).then(|| ShortLine {
-                row: self.row_key(part.row),
-                requested: part.qty,
-                available,
-            })
-        };
-        let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
-        if lines.is_empty() { Ok(()) } else { Err(Refusal::WriteOffBelowZero { lines, omitted: 0 }) }
-    }
-
-    /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
-    pub(crate) fn write_off(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        lines: Option<&[MergedLine<'_>]>,
-        timing: Timing,
-    ) -> Decision {
-        debug_assert_eq!(self.holds.get(ix).kind, HoldKind::Block, "only blocked units are written off");
-        let parts = self.parts(ix, lines, |line| line.reserved)?;
-        if self.rules().blocked_units_protected && !timing.is_fact() {
-            self.check_on_hand(&parts)?;
-        }
-        for part in &parts {
-            self.check_overflow(
-                part.row,
-                0,
-                (self.rows.get(part.row).adjusted - signed(part.qty)).unsigned_abs(),
-            )?;
-        }
-        let (cause, block_reason) = (self.cause_of_hold(ix), self.block_reason(self.holds.get(ix)).cloned());
-        let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
-        for part in &parts {
-            let row = self.kept_row(step, by, part.row);
-            self.book(step, by, row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
-        }
-        self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
-            line.reserved -= qty;
-            line.confirmed += qty;
-        });
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 }

@@ -1,6 +1,6 @@
 //! Decides the deadline of a new hold, and changes that of an open one.
 
-use crate::commands::op::requests::{Expiry, HoldRequest};
+use super::basket::{Expiry, HoldRequest};
 use crate::commands::{Attribution, Step};
 use crate::tables::{Hold, HoldSlot, RowSlot, signed};
 use crate::{Cause, ClusterTime, Inventory, MovementKind};

@@ -1,12 +1,13 @@
-//! Commands on an existing hold: confirm, release, extend and reacquire.
+//! Sells, releases and reacquires the units of a hold, for the commands on holds and on orders.
 
 use std::collections::BTreeMap;
 
+use super::basket::Part;
 use crate::collections::btree::map_of;
 use crate::commands::booking::lines::MergedLine;
-use crate::commands::op::Timing;
-use crate::commands::op::requests::Taking;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{
+    Attribution, Content, Decision, Retry, Step, Subject, Success, Taking, Timing, retry_if, retry_or,
+};
 use crate::tables::{EndedBy, Hold, HoldLine, HoldSlot, RowSlot, signed};
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, Inventory, MAX_TOTAL, MovementKind, OrderId, ReasonCode, Refusal,
@@ -22,85 +23,6 @@ pub struct LinePart {
 }
 
 impl Inventory {
-    pub(crate) fn confirm(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        lines: Option<&[MergedLine<'_>]>,
-        reacquire: bool,
-        taking: Taking,
-    ) -> Decision {
-        self.check_is_cart(ix)?;
-        let hold = self.holds.get(ix);
-        match hold.ended_by {
-            None if hold.is_emptied() => Err(Refusal::NoLines),
-            None | Some(EndedBy::Confirm) => {
-                if !taking.force && !taking.timing.is_fact() {
-                    self.check_arrived(ix, lines)?;
-                }
-                self.sell_parts(step, by, ix, lines, taking)
-            }
-            Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
-                let have_left = taking.timing.is_fact() && !by.within_launches;
-                let launches = self.plan_reacquisition(step, ix, lines, have_left)?;
-                let success = self.reacquire(step, by, ix, lines, taking.timing)?;
-                self.count_units(ix, launches);
-                Ok(success)
-            }
-            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: hold.id }),
-            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: hold.id }),
-        }
-    }
-
-    /// Refuses to confirm short lines of a cart. Any other fault of the request is left to [`Self::confirm`].
-    pub(crate) fn check_not_short(
-        &self,
-        ix: HoldSlot,
-        lines: Option<&[MergedLine<'_>]>,
-    ) -> Result<(), Refusal> {
-        if self.check_is_cart(ix).is_err() || !self.may_be_short(ix) {
-            return Ok(());
-        }
-        let parts = self.parts(ix, lines, |line| line.reserved).unwrap_or_default();
-        self.refuse_shortages(&self.shortages(
-            ix,
-            parts.iter().map(|part| (part.row, part.qty)),
-            &BTreeMap::new(),
-        ))
-    }
-
-    pub(crate) fn release(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        lines: Option<&[MergedLine<'_>]>,
-    ) -> Decision {
-        self.check_is_cart(ix)?;
-        let hold = self.holds.get(ix);
-        if hold.ended_by == Some(EndedBy::Confirm) {
-            return Err(Refusal::HoldConfirmed { hold: hold.id });
-        }
-        self.release_parts(step, by, ix, lines, EndedBy::Release)
-    }
-
-    pub(crate) fn extend(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: HoldSlot,
-        ttl_ms: u64,
-    ) -> Decision {
-        if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
-            return Err(Refusal::HoldIsBlock { hold: self.holds.get(ix).id });
-        }
-        self.check_not_request_hold(self.holds.get(ix).id)?;
-        self.check_open(ix)?;
-        self.postpone(step, by, ix, ttl_ms);
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
-    }
-
     /// Refuses a hold that has ended.
     pub(crate) fn check_open(&self, ix: HoldSlot) -> Result<(), Refusal> {
         let hold = self.holds.get(ix).id;
@@ -187,7 +109,7 @@ impl Inventory {
             line.reserved -= qty;
             line.confirmed += qty;
         });
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        Ok(Success::applied(ix))
     }
 
     pub(crate) fn release_parts(
@@ -214,7 +136,7 @@ impl Inventory {
             self.return_allowance(ix);
             self.lower_loose_sets(ix, &kits);
         }
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        Ok(Success::applied(ix))
     }
 
     /// Reserves the expired quantities of a hold again and sells them in the same step.
@@ -236,7 +158,7 @@ impl Inventory {
         if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
             self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
         }
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        Ok(Success::applied(ix))
     }
 
     /// Reserves all expired quantities of a hold again, and reopens it. Its deadline has passed, so the caller must remove that.
@@ -416,7 +338,30 @@ impl Inventory {
 
     /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
     #[inline]
-    fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
+    pub(super) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
         if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
+    }
+
+    /// Recognises the retry of a command that creates the hold which is its `subject`.
+    #[inline]
+    pub(super) fn retry_of_new_hold(&self, subject: Subject, request: &impl Content) -> Retry {
+        let Subject::Hold(ix) = subject else { return Ok(None) };
+        let hold = self.holds.get(ix);
+        let exists = Refusal::HoldExists { hold: hold.id, state: hold.status() };
+        retry_or(self.has_content(hold.content, request), ix, hold.made_seq, exists)
+    }
+
+    /// A command that ends all of a cart or a block is a retry if that has ended in the same way.
+    #[inline]
+    pub(super) fn retry_of_ending(
+        &self,
+        ix: HoldSlot,
+        part: &Part<'_>,
+        is_same: impl FnOnce(HoldKind, EndedBy) -> bool,
+    ) -> Retry {
+        let Hold { ended_by: Some(end), kind, order: None, last_seq, .. } = *self.holds.get(ix) else {
+            return Ok(None);
+        };
+        retry_if(part.lines.is_none() && is_same(kind, end), ix, last_seq)
     }
 }

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::basket::Basket;
 use crate::collections::btree::map_of;
-use crate::commands::op::requests::{Basket, Terms};
+use crate::commands::Terms;
 use crate::tables::HoldSlot;
 use crate::tables::catalog::Components;
 use crate::{HoldId, Inventory, ItemId, Line, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreId};

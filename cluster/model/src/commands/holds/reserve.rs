@@ -1,411 +1,70 @@
-//! Creates holds: validates the lines, decides how much each is granted and reserves the stock.
+//! Reserves stock in a new hold.
 
-use std::collections::BTreeMap;
-
-use super::allowance::{Excess, LaunchPlan, refused};
-use super::deadlines::NewDeadline;
-use super::kits::ForcedRows;
-use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
-use crate::commands::op::requests::{Basket, HoldRequest, Terms};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
-use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{Hold, HoldLine, HoldSlot, Row, RowSlot, signed};
-use crate::{
-    Cause, ClusterTime, HoldKind, Inventory, MAX_TOTAL, MovementKind, OrderId, Reference, Refusal, ShortLine,
-    StoreId,
+use super::basket::{Basket, HoldRequest};
+use crate::commands::{
+    Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Sequel, Step, Success, Work,
+    content_hash,
 };
+use crate::{Effect, Inventory, Properties, Role, Target};
 
-/// A requested line, its row and the quantity that it is granted.
-pub struct Claim {
-    requested: u64,
-    row: RowSlot,
-    /// When an order's lines are replaced, the quantity that its old hold reserves on this row; otherwise 0. This quantity can
-    /// always be granted again.
-    own: u64,
-    /// The most that a launch lets a partial grant have.
-    allowed: u64,
-    granted: u64,
-    /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
-    preordered: u64,
-    takes_incoming: bool,
-    /// Whether the line may wait for a delivery.
-    pub accepts_incoming: bool,
-    /// Whether the line makes its hold a forced one.
-    pub is_forced: bool,
+pub struct Reserve<'a> {
+    pub request: HoldRequest<'a>,
+    pub basket: Basket<'a>,
 }
 
-impl Claim {
-    /// The hold line that reserves the granted quantity.
-    pub fn line(&self) -> HoldLine {
-        HoldLine {
-            row: self.row,
-            requested: self.requested,
-            granted: self.granted,
-            reserved: self.granted,
-            confirmed: 0,
-            released: 0,
+impl<'a> Handler<'a> for Reserve<'a> {
+    fn properties(&self) -> Properties<'a> {
+        let hold = self.request.hold;
+        Properties {
+            lines: self.basket.fixed.lines,
+            effect: Effect::Creates,
+            idempotent: !hold.uuid().is_nil(),
+            sequel: Sequel::None,
+            ..Properties::new(Role::Sell, Target::NewHold(hold))
         }
     }
 
-    /// The additional quantity to reserve: the granted quantity minus what the order's old hold, if any, already reserves on the
-    /// row.
-    pub fn more(&self) -> u64 {
-        self.granted.saturating_sub(self.own)
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        Work { sets_lines: true, ..scale.once() }
     }
-}
 
-impl Inventory {
-    pub(crate) fn reserve(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        request: &HoldRequest<'_>,
-        basket: &Basket<'_>,
-    ) -> Decision {
-        let (claims, launches) = self.claim_basket(step, request, basket)?;
+    fn sorted_hash(&self) -> Option<u64> {
+        Some(self.hash(LineOrder::Sorted))
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        state.retry_of_new_hold(cx.subject, self)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { request, basket } = self;
+        let (claims, launches) = state.claim_basket(step, request, basket)?;
         let claims = &claims[..];
         #[cfg(feature = "planted-bugs")]
         let claims = &claims[..claims.len()
             - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
-        let has_kits = self.keep_cart_kits(request.hold, basket.items());
-        let made =
-            (self.content(&(request, basket)), self.new_deadline(request, self.config.retention.hold_ms));
-        let ix = self.make_hold(step, by, request, made, claims);
+        let has_kits = state.keep_cart_kits(request.hold, basket.items());
+        let made = (state.content(self), state.new_deadline(request, state.config.retention.hold_ms));
+        let ix = state.make_hold(step, cx.by, request, made, claims);
         if has_kits {
-            self.keep_cart_loose_sets(ix, basket.items());
+            state.keep_cart_loose_sets(ix, basket.items());
         }
         if launches.is_some() {
-            self.count_units(ix, launches);
+            state.count_units(ix, launches);
         }
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        Ok(Success::applied(ix))
+    }
+}
+
+impl Content for Reserve<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.basket.sent_hash
     }
 
-    /// Decides what a new hold is granted.
     #[inline]
-    pub(crate) fn claim_basket(
-        &mut self,
-        step: &mut Step,
-        request: &HoldRequest<'_>,
-        basket: &Basket<'_>,
-    ) -> Result<(LineVec<Claim>, Option<LaunchPlan>), Refusal> {
-        let fixed = basket.fixed.merged()?;
-        fixed.map_or(Ok(()), |fixed| self.check_hold_limits(fixed.len(), request.ttl_ms))?;
-        let excess = if request.allow_partial { Excess::Cap } else { Excess::Refuse };
-        let launches =
-            self.plan_launches(step, (None, request.owner), basket.lines(), &basket.terms, excess)?;
-        let mut claims = match self.bind(basket, None, request.allow_partial)? {
-            None => self.claims(fixed.unwrap_or_default(), None)?,
-            Some(bound) => {
-                let merged = merge_lines(&bound)?;
-                self.check_hold_limits(merged.len(), request.ttl_ms)?;
-                self.claims(&merged, None)?
-            }
-        };
-        if let Some(plan) = launches.as_ref().filter(|plan| !plan.caps.is_empty()) {
-            self.cap_claims(&basket.terms, &mut claims, plan)?;
-        }
-        self.grant(step, &basket.terms, &mut claims, request.allow_partial)?;
-        Ok((claims, launches))
-    }
-
-    /// Gives what each launch allows to the first lines that have stock. If nothing is left to grant, the launch's refusal stands.
-    #[cold]
-    fn cap_claims(
-        &mut self,
-        terms: &Terms<'_>,
-        claims: &mut [Claim],
-        plan: &LaunchPlan,
-    ) -> Result<(), Refusal> {
-        self.measure(terms, claims);
-        let has_stock = claims.iter().any(|claim| claim.granted > 0);
-        for cap in &plan.caps {
-            let mut left = cap.available.unsigned_abs();
-            for claim in
-                claims.iter_mut().filter(|it| !it.is_forced && *self.final_item_of(it.row) == cap.item)
-            {
-                claim.allowed = claim.granted.min(left);
-                left -= claim.allowed;
-            }
-        }
-        let first = &plan.caps[0];
-        let is_empty = claims.iter().all(|claim| claim.granted.min(claim.allowed) == 0);
-        if is_empty && (has_stock || first.available == 0) { Err(refused(first.clone())) } else { Ok(()) }
-    }
-
-    pub(crate) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
-        let (got, limit) = (lines as u64, self.config.max_hold_lines);
-        if got > limit {
-            return Err(Refusal::TooManyLines { got, limit });
-        }
-        ttl_ms.map_or(Ok(()), |ttl_ms| self.check_ttl(ttl_ms))
-    }
-
-    pub(crate) fn check_ttl(&self, ttl_ms: u64) -> Result<(), Refusal> {
-        let max_ms = self.config.max_ttl_ms;
-        if ttl_ms == 0 || ttl_ms > max_ms { Err(Refusal::TtlOutOfRange { max_ms }) } else { Ok(()) }
-    }
-
-    /// Finds the stock row of each requested line. The refusal lists every missing row or, if none is missing, every retired one.
-    /// When an order's lines are replaced, `old` is the slot of its previous hold.
-    pub(crate) fn claims(
-        &self,
-        merged: &[MergedLine<'_>],
-        old: Option<HoldSlot>,
-    ) -> Result<LineVec<Claim>, Refusal> {
-        let had: Option<BTreeMap<RowSlot, u64>> =
-            old.map(|old| self.holds.get(old).reserved_lines().collect());
-        let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
-        let (one, several);
-        let rows = if let [merged] = merged {
-            one = find(merged);
-            one.as_slice()
-        } else {
-            several = self.find_rows(merged).unwrap_or_default();
-            &several
-        };
-        if rows.len() < merged.len() {
-            let missing = merged.iter().filter(|merged| find(merged).is_none());
-            return Err(Refusal::UnknownItem { rows: missing.map(MergedLine::key).collect(), omitted: 0 });
-        }
-        let mut claims = LineVec::with_capacity(merged.len());
-        let mut retired = Vec::new();
-        for (merged, &row) in merged.iter().zip(rows) {
-            let own = had.as_ref().and_then(|had| had.get(&row)).copied().unwrap_or_default();
-            if self.rows.get(row).retired && merged.qty > own {
-                retired.push(merged.key());
-            }
-            claims.push(Claim {
-                requested: merged.qty,
-                row,
-                own,
-                allowed: u64::MAX,
-                granted: 0,
-                preordered: 0,
-                takes_incoming: false,
-                accepts_incoming: own > 0
-                    && old.is_some_and(|old| self.holds.get(old).terms.accepts_incoming),
-                is_forced: own > 0 && old.is_some_and(|old| self.stays_forced(old, row)),
-            });
-        }
-        if !retired.is_empty() {
-            return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
-        }
-        Ok(claims)
-    }
-
-    /// Decides how much each line is granted, and expires the overdue holds whose stock it needs. A refusal expires no holds.
-    pub(crate) fn grant(
-        &mut self,
-        step: &mut Step,
-        terms: &Terms<'_>,
-        claims: &mut [Claim],
-        allow_partial: bool,
-    ) -> Result<(), Refusal> {
-        let short = self.measure(terms, claims);
-        let nothing = claims.iter().all(|claim| claim.granted == 0);
-        if !short.is_empty() && (!allow_partial || nothing) {
-            self.check_live(terms, short.iter().map(|line| &line.row.store))?;
-            return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
-        }
-        if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(claim.row)) });
-        }
-        debug_assert!(
-            claims
-                .iter()
-                .all(|it| it.granted == it.requested || (allow_partial && it.granted < it.requested)),
-            "a line gets what it requests, or less if the caller allows that"
-        );
-        for claim in claims.iter().filter(|claim| claim.more() > 0) {
-            self.expire_due_on(step, claim.row, |row| row.may_reserve(claim.more()));
-        }
-        for claim in claims {
-            claim.preordered = self.preordered_after(terms, claim.row, claim.more());
-            claim.accepts_incoming |=
-                self.acceptable_incoming(terms, claim.row) > 0 && self.rules().incoming_needs_consent;
-            claim.takes_incoming =
-                claim.preordered > 0 && claim.preordered > self.extras.get(claim.row).preordered;
-        }
-        Ok(())
-    }
-
-    /// Refuses a request that accepts only live stores, if one of `stores` is silent.
-    pub(crate) fn check_live<'a>(
-        &self,
-        terms: &Terms<'_>,
-        mut stores: impl Iterator<Item = &'a StoreId>,
-    ) -> Result<(), Refusal> {
-        let silent = stores.find(|store| terms.live_only && self.is_silent(store));
-        silent.map_or(Ok(()), |store| Err(Refusal::StoreSilent { store: store.clone() }))
-    }
-
-    /// Grants each line as much as is available, and returns the lines that lack stock.
-    fn measure(&mut self, terms: &Terms<'_>, claims: &mut [Claim]) -> Vec<ShortLine> {
-        let (forced, mut short) = (self.forced_rows(terms), Vec::new());
-        for claim in claims {
-            let requested = claim.requested;
-            let available = self.available_to(terms, &forced, requested, claim.row, claim.own);
-            claim.granted = requested.min(available.unsigned_abs()).min(claim.allowed);
-            claim.is_forced |= !terms.forced.is_empty() && self.is_recorded_as_forced(&forced, claim.row);
-            if claim.granted < requested {
-                short.push(ShortLine { row: self.row_key(claim.row), requested, available });
-            }
-        }
-        short
-    }
-
-    /// How much a line may have of its row, of which its old hold reserves `own`.
-    #[inline]
-    pub(super) fn available_to(
-        &mut self,
-        terms: &Terms<'_>,
-        forced: &ForcedRows,
-        wanted: u64,
-        row: RowSlot,
-        own: u64,
-    ) -> i64 {
-        let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), terms.reference, row));
-        let Row { store, item, .. } = *self.rows.get(row);
-        let is_forced =
-            !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item));
-        if is_forced && (terms.is_fact || !self.is_row_stopped(row)) {
-            return signed(wanted);
-        }
-        if self.is_off_sale(row) || (terms.live_only && self.is_silent(self.stores.text(store))) {
-            return signed(own);
-        }
-        let sellable = self.sellable_for(row, wanted.saturating_sub(own));
-        #[cfg(feature = "planted-bugs")]
-        let sellable = if crate::planted::is(crate::planted::Bug::DeliverySoldTwice) {
-            sellable.max(0)
-        } else {
-            sellable
-        };
-        sellable
-            .saturating_add_unsigned(self.acceptable_incoming(terms, row))
-            .max(0)
-            .saturating_add_unsigned(own)
-    }
-
-    /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
-    /// summing it is costly, so it is added only when the row would otherwise have less than `wanted`.
-    pub(super) fn sellable_for(&mut self, row: RowSlot, wanted: u64) -> i64 {
-        let sellable = self.rows.get(row).sellable();
-        #[cfg(feature = "planted-bugs")]
-        if crate::planted::is(crate::planted::Bug::RefusedForAHoldThatIsOver) {
-            return sellable;
-        }
-        if sellable >= signed(wanted) { sellable } else { sellable.saturating_add_unsigned(self.due_on(row)) }
-    }
-
-    /// Whether a row can reserve `qty` more without a balance exceeding `MAX_TOTAL`. Overdue holds do not count.
-    pub(crate) fn reserved_total_fits(&mut self, row: RowSlot, qty: u64) -> bool {
-        let mut total = self.rows.get(row).reserved + qty;
-        // A forced line or a pre-order is not bounded by the backorder limit.
-        if self.rules().bounded_shortage && qty > 0 {
-            total = total.max(qty.saturating_add_signed(-self.rows.get(row).available));
-        }
-        total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
-    }
-
-    /// Creates a hold that reserves each line's granted quantity, and returns its slot. `content` is the request's hash, by which
-    /// retries are recognised.
-    pub(crate) fn make_hold(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
-        (content, deadline): (u64, NewDeadline),
-        claims: &[Claim],
-    ) -> HoldSlot {
-        let cause = Cause::Hold { hold: ask.hold, expires_at: deadline.at, order: ask.order };
-        for claim in claims.iter().filter(|claim| claim.granted > 0) {
-            self.reserve_claim(step, by, claim, cause.clone());
-        }
-
-        let seq = self.clock.last_seq.0;
-        let hold = Hold {
-            id: ask.hold,
-            content,
-            owner: ask.owner.cloned(),
-            order: ask.order,
-            made_seq: seq,
-            last_seq: seq,
-            deadline: deadline.at.into(),
-            ended_by: None,
-            ended_at: ClusterTime(0),
-            lines: claims.iter().map(Claim::line).collect(),
-            kind: HoldKind::Reservation,
-            is_forced: claims.iter().any(|claim| claim.is_forced),
-            terms: HoldTerms {
-                has_default_deadline: deadline.is_default,
-                accepts_incoming: claims.iter().any(|claim| claim.accepts_incoming),
-            },
-        };
-        self.add_hold(hold)
-    }
-
-    /// Moves the granted units of a line from available to reserved.
-    #[inline]
-    pub(super) fn reserve_claim(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        claim: &Claim,
-        cause: Cause,
-    ) {
-        let qty = claim.granted;
-        debug_assert!(qty > 0, "a reservation has units");
-        if claim.takes_incoming
-            && let Cause::Hold { hold, order: None, .. } = cause
-            && self.rules().preorders_are_deferred
-        {
-            self.remember_preorder(hold, claim.row, qty, claim.preordered);
-        }
-        let preordered = self.capped_preorders(claim.row, claim.preordered, signed(qty));
-        let row = self.kept_row(step, by, claim.row);
-        self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
-            extra.preordered = preordered;
-        });
-    }
-
-    /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
-    /// absence must not make it or its payment fail.
-    #[inline]
-    pub(super) fn handed_over_early(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-        row: RowSlot,
-    ) -> u64 {
-        if order.is_none() {
-            return 0;
-        }
-        let on_row = self
-            .early_sales(order, reference)
-            .filter(|&(number, _)| number == self.rows.get(row).number.get());
-        on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
-    }
-
-    /// [`Self::handed_over_early`] for all rows, by their numbers.
-    pub(super) fn early_hand_overs(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-    ) -> BTreeMap<u64, u64> {
-        let mut units = BTreeMap::new();
-        for (row, qty) in self.early_sales(order, reference) {
-            let sum = units.entry(row).or_insert(0);
-            *sum = MAX_TOTAL.min(*sum + qty);
-        }
-        units
-    }
-
-    fn early_sales(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-    ) -> impl Iterator<Item = (u64, u64)> {
-        self.uncovered_hand_overs(order, reference).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
+    fn hash(&self, order: LineOrder) -> u64 {
+        let Self { request: request @ HoldRequest { ttl_ms, allow_partial, owner, .. }, basket } = self;
+        let sourced = || content_hash(&(order.of(basket.sourced), ttl_ms, allow_partial, owner));
+        basket.terms.mix(basket.fixed_hash(request, order).unwrap_or_else(sourced))
     }
 }

@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 
 use super::kits::ForcedRows;
-use crate::commands::op::requests::Terms;
+use crate::commands::Terms;
 use crate::tables::{HoldSlot, RowSlot, signed};
 use crate::{HoldKind, Inventory, Refusal, ShortLine, TradingState};
 

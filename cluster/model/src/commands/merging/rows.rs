@@ -70,7 +70,7 @@ impl Inventory {
         };
         self.recent_mut().merges().set((&store, &item), merged);
         self.keep_merged_row(old.slot(), new.slot());
-        self.retire_sku(step, by, old, true).expect("the row is empty");
+        self.retire_row(step, by, old, true).expect("the row is empty");
         // The old item has not sold out.
         let number = self.rows.get(old.slot()).number;
         step.crossings.extract_if(crossings.., |crossing| crossing.row == number).for_each(drop);

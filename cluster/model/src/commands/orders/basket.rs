@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::commands::op::requests::Basket;
+use crate::commands::holds::basket::{Basket, HoldRequest};
+use crate::commands::{Content, LineOrder, SentHash, content_hash};
 use crate::tables::HoldSlot;
 use crate::tables::catalog::Components;
-use crate::{ChangedTotal, ExpectedLine, Inventory, ItemId, OrderId, Refusal};
+use crate::{ChangedTotal, ExpectedLine, HoldId, Inventory, ItemId, OrderId, Refusal};
 
 /// A stocked item and some of its units. An item may repeat.
 type Units = (ItemId, u128);
@@ -101,4 +102,29 @@ pub(super) fn compare_totals(
         open: capped(open),
     }));
     if items.is_empty() { Ok(()) } else { Err(Refusal::TotalsChanged { order, items, omitted: 0 }) }
+}
+
+/// The lines of a new order's hold. Without the owner and the time to live, they can be compared with [`NewLines`].
+pub struct OrderedLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
+
+impl Content for OrderedLines<'_, '_> {
+    fn hash(&self, order: LineOrder) -> u64 {
+        let request = HoldRequest::for_order(self.0, HoldId::from_uuid(uuid::Uuid::nil()), None, None);
+        self.1
+            .fixed_hash(&request, order)
+            .unwrap_or_else(|| content_hash(&(self.0, order.of(self.1.sourced))))
+    }
+}
+
+/// The lines that replace those of an order.
+pub struct NewLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
+
+impl Content for NewLines<'_, '_> {
+    fn sent_hash(&self) -> SentHash {
+        self.1.sent_hash
+    }
+
+    fn hash(&self, order: LineOrder) -> u64 {
+        self.1.terms.mix(OrderedLines(self.0, self.1).hash(order))
+    }
 }

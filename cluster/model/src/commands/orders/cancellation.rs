@@ -1,12 +1,11 @@
-//! Cancels an unpaid order, or open units of a committed one.
+//! Plans and books the cancellation of an unpaid order, or of open units of a committed one.
 
+use super::cancel::{Cancel, Unrefunded};
 use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
-use crate::commands::op::content::{Unrefunded, content_hash};
-use crate::commands::op::requests::{CancelRequest, Conditions};
-use crate::commands::refunds::chargebacks::new_chargebacks;
+use crate::commands::refunds::charge_back::new_chargebacks;
 use crate::commands::refunds::records::{NewRefund, unused_refund_id};
 use crate::commands::refunds::sharing::{Extent, RefundPlan, share_amount, share_lines};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Conditions, Step, content_hash};
 use crate::tables::{EndedBy, Order, OrderSlot};
 use crate::{
     Cancellation, HoldStatus, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus,
@@ -58,34 +57,11 @@ pub struct RefundedCancellation<'a> {
 }
 
 impl Inventory {
-    pub(crate) fn cancel(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        request: CancelRequest<'_>,
-        conditions: Conditions,
-    ) -> Decision {
-        if !self.rules().held_refunds {
-            return self.cancel_before_holds(step, by, ix, request, conditions);
-        }
-        let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
-            self.plan_refunded(order, request, units)
-        })?;
-        self.record_chargebacks(ix, &plan.charged_back);
-        self.price_substitutes(ix, &plan.effect);
-        self.apply_cancellation(step, by, ix, request, plan.effect);
-        for payment in &plan.charged_back {
-            self.withdraw_refunds(step, by, ix, payment);
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Decides a cancellation. If money is owed, `plan_refunded` gets the order as it is after the request's chargebacks.
     pub(crate) fn plan_cancellation<'a>(
         &self,
         ix: OrderSlot,
-        request: CancelRequest<'a>,
+        request: Cancel<'a>,
         conditions: Conditions,
         plan_refunded: impl FnOnce(&Order, CancelledUnits<'a>) -> Result<RefundedCancellation<'a>, Refusal>,
     ) -> Result<CancelPlan<'a>, Refusal> {
@@ -132,7 +108,7 @@ impl Inventory {
     pub(crate) fn plan_refunded<'a>(
         &self,
         order: &Order,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         units: CancelledUnits<'a>,
     ) -> Result<RefundedCancellation<'a>, Refusal> {
         let plan = match request.amount {
@@ -147,7 +123,7 @@ impl Inventory {
     pub(crate) fn refunded_cancellation<'a>(
         &self,
         order: &Order,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         CancelledUnits { requested, lines, .. }: CancelledUnits<'a>,
         RefundPlan { shares, extent }: RefundPlan,
     ) -> RefundedCancellation<'a> {
@@ -157,7 +133,7 @@ impl Inventory {
         RefundedCancellation { requested, refund, key_content, extent }
     }
 
-    fn cancellation_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
+    fn cancellation_id(&self, order: &Order, request: Cancel<'_>, lines: &[Line]) -> RefundId {
         request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, lines))
     }
 
@@ -172,7 +148,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         effect: CancelEffect<'_>,
     ) {
         match effect {
@@ -187,7 +163,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         is_expired: bool,
     ) {
         debug_assert!(
@@ -245,7 +221,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        request: CancelRequest<'_>,
+        request: Cancel<'_>,
         UnrefundedCancellation { units, id, is_unpriced }: UnrefundedCancellation<'_>,
     ) {
         self.release_cancelled(step, by, ix, units.requested.as_deref());
@@ -292,13 +268,13 @@ impl Inventory {
 
     /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
     /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
-    fn generated_refund_id(&self, order: &Order, request: CancelRequest<'_>, lines: &[Line]) -> RefundId {
+    fn generated_refund_id(&self, order: &Order, request: Cancel<'_>, lines: &[Line]) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
         unused_refund_id(order, content_hash(&(request.merged_hash(lines), key)))
     }
 }
 
-fn plan_unpaid<'a>(order: &Order, request: CancelRequest<'a>) -> Result<CancelEffect<'a>, Refusal> {
+fn plan_unpaid<'a>(order: &Order, request: Cancel<'a>) -> Result<CancelEffect<'a>, Refusal> {
     // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
     let is_partial =
         request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
@@ -309,7 +285,7 @@ fn plan_unpaid<'a>(order: &Order, request: CancelRequest<'a>) -> Result<CancelEf
     }
 }
 
-fn owes_refund(order: &Order, request: CancelRequest<'_>) -> bool {
+fn owes_refund(order: &Order, request: Cancel<'_>) -> bool {
     let is_waived = request.no_refund;
     #[cfg(feature = "planted-bugs")]
     let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);

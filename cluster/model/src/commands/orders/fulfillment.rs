@@ -3,12 +3,13 @@
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled.
 
 use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::op::requests::{Conditions, FulfilRequest};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{
+    Attribution, Conditions, Content, Decision, LineOrder, SentHash, Step, Success, Taking, content_hash,
+};
 use crate::tables::{HoldSlot, OrderSlot, RowSlot, signed};
 use crate::{
-    Cause, Fulfillment, HoldKind, HoldStatus, Inventory, Line, MAX_RECORDED_LINES, MovementKind,
-    OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Quantity, Refusal, RowKey, Seq,
+    Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Inventory, Line, MAX_RECORDED_LINES,
+    MovementKind, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Quantity, Refusal, RowKey, Seq,
 };
 
 impl Inventory {
@@ -61,7 +62,7 @@ impl Inventory {
             None,
         );
         self.update_picks(step, by, ix, &lines);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        Ok(Success::applied(ix))
     }
 
     pub(crate) fn check_awaits_fulfillment(&self, ix: OrderSlot) -> Result<(), Refusal> {
@@ -70,7 +71,7 @@ impl Inventory {
     }
 
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
-    pub(crate) fn open_units(
+    pub(super) fn open_units(
         &self,
         ix: OrderSlot,
         requested: Option<&[MergedLine<'_>]>,
@@ -103,5 +104,23 @@ impl Inventory {
         };
         let now = self.clock.now;
         self.change_order(ix, |order| order.set_status(status, now, seq));
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct FulfilRequest<'a> {
+    pub id: &'a FulfillmentId,
+    pub lines: Option<&'a [Line]>,
+    pub taking: Taking,
+    pub sent_hash: SentHash,
+}
+
+impl Content for FulfilRequest<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
+    fn hash(&self, order: LineOrder) -> u64 {
+        content_hash(&self.lines.map(|lines| order.of(lines)))
     }
 }

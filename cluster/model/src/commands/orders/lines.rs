@@ -1,18 +1,14 @@
-//! Replaces an order's lines. Before payment anything may change. After the payment of a deferred order, its open units may only
-//! move to other stores. In both cases a new hold takes over, so that a payment can name the lines that the buyer saw.
+//! Gives an order a new hold with other lines, so that a payment can name the lines that the buyer saw.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::basket::compare_totals;
 use crate::collections::btree::{map_of, set_of};
 use crate::commands::booking::lines::merge_lines;
 use crate::commands::booking::units::Units;
-use crate::commands::holds::allowance::Excess;
+use crate::commands::holds::basket::HoldRequest;
+use crate::commands::holds::claims::Claim;
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::holds::reserve::Claim;
-use crate::commands::op::content::{Content, NewLines, content_hash};
-use crate::commands::op::requests::{Basket, Conditions, HoldRequest, Terms};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Conditions, Content, Decision, Step, Success, Terms, content_hash};
 use crate::tables::orders::Replacement;
 use crate::tables::{EndedBy, HoldLine, HoldSlot, OrderSlot, RowSlot};
 use crate::{
@@ -28,73 +24,6 @@ const LINE_UNCHANGED: &str = "another line of the order changed";
 const REROUTED: &str = "rerouted";
 
 impl Inventory {
-    pub(crate) fn replace_lines(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        hold: HoldId,
-        basket: &Basket<'_>,
-        conditions: Conditions,
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        self.check_changeable(ix, conditions, order.replacements().len())?;
-        let request = (hold, &NewLines(order.id, basket));
-        let launches = if order.awaits_fulfillment() {
-            self.check_totals(ix, basket.items())?;
-            None
-        } else {
-            self.plan_launches(
-                step,
-                (Some(self.hold_of(ix)), None),
-                basket.lines(),
-                &basket.terms,
-                Excess::Refuse,
-            )?
-        };
-        let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
-        let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
-        let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
-        self.count_units(self.hold_of(ix), launches);
-        // The same units can be more kits.
-        if success.repeats.is_none() || self.rules().recalls_by_unit {
-            self.keep_kits(ix, basket.items());
-        }
-        let is_change =
-            self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
-        if is_change && success.repeats.is_some() {
-            // The lines are the same, but the order's stores must learn that they no longer move.
-            self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
-            let seq = self.clock.last_seq;
-            self.change_order(ix, |order| {
-                if let Some(last) = order.extension.as_mut().and_then(|it| it.replacements.last_mut()) {
-                    last.seq = seq;
-                }
-            });
-        }
-        Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
-    }
-
-    /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
-    pub(crate) fn reroute(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        hold: HoldId,
-        terms: &Terms<'_>,
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
-            // A success would say that the order needs no move.
-            self.check_rows_of(self.hold_of(ix), |row| {
-                self.state_of_row(row) == crate::TradingState::Closed
-            })?;
-            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
-        };
-        self.move_lines(step, by, ix, hold, lines, terms)
-    }
-
     /// Gives an order the new `hold`, with its units on other rows.
     pub(super) fn move_lines(
         &mut self,
@@ -136,7 +65,7 @@ impl Inventory {
         if recorded as u64 >= MAX_RECORDED_LINES { Err(Refusal::OrderHistoryFull) } else { Ok(()) }
     }
 
-    fn replace_and_record(
+    pub(super) fn replace_and_record(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -159,17 +88,6 @@ impl Inventory {
         Ok(success)
     }
 
-    /// Refuses lines whose total of any item differs from the order's open units.
-    fn check_totals<'a>(
-        &self,
-        ix: OrderSlot,
-        requested: impl Iterator<Item = (&'a ItemId, u64)>,
-    ) -> Result<(), Refusal> {
-        let open = self.holds.get(self.hold_of(ix)).reserved_lines();
-        let open = open.map(|(row, qty)| (self.row_key(row).item, u128::from(qty)));
-        compare_totals(self.orders.get(ix).id, self.stocked_units(requested, &[]), open)
-    }
-
     /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
     pub(crate) fn swap_hold(
         &mut self,
@@ -189,7 +107,7 @@ impl Inventory {
         if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
             let seq = Seq(had.made_seq.max(order.made_seq - 1)).next();
             self.force_in_place(old, terms);
-            return Ok(Success::unchanged(OutcomeRef::Order(ix), seq));
+            return Ok(Success::unchanged(ix, seq));
         }
         let (owner, deadline) = (had.owner.clone(), NewDeadline::of(had));
         // An order that is unpaid again may have cancelled units.
@@ -290,7 +208,7 @@ impl Inventory {
         {
             event.stores = self.stores_of(&[old, new]);
         }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        Ok(Success::applied(ix))
     }
 
     /// Whether `claims` have more of some item than the hold of an unpaid order, in any stores.

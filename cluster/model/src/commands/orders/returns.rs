@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use crate::collections::btree::map_of;
 use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::booking::units::Units;
-use crate::commands::op::requests::OrderReturn;
-use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::commands::{
+    Attribution, Content, Decision, LineOrder, RowName, SentHash, Step, Success, content_hash,
+};
 use crate::tables::{OrderSlot, RowSlot, signed};
 use crate::{
     Cause, FactCause, HoldId, Inventory, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail,
@@ -96,7 +97,7 @@ impl Inventory {
             order.ended_at = order.ended_at.map(|_| now);
         });
         self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        Ok(Success::applied(ix))
     }
 
     /// Returned `lines` on the rows that they come back to.
@@ -186,5 +187,21 @@ impl Inventory {
             self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
             step.annotate(|detail| detail.returned_from = Some(order));
         }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct OrderReturn<'a> {
+    pub request: &'a ReturnRequest,
+    pub sent_hash: SentHash,
+}
+
+impl Content for OrderReturn<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
+    fn hash(&self, order: LineOrder) -> u64 {
+        content_hash(&(order.of(&self.request.lines), &self.request.to, self.request.block.is_some()))
     }
 }

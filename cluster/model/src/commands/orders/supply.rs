@@ -8,8 +8,7 @@ use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::commands::holds::shortage::Shortage;
-use crate::commands::op::requests::Terms;
-use crate::commands::{Attribution, Step};
+use crate::commands::{Attribution, Step, Terms};
 use crate::state::orders::movable::{MovableUnits, Units};
 use crate::tables::{HoldSlot, OrderSlot, RowSlot};
 use crate::{HoldId, Inventory, MAX_TOTAL, Metadata, OrderId, Reference, Refusal, Rerouting, codec};

@@ -5,10 +5,9 @@ use super::file::{DocumentSlot, OpenFile};
 use crate::collections::btree::set_of;
 use crate::commands::booking::originals::irreversible;
 use crate::commands::booking::units::{line_of, row_of};
-use crate::commands::op::content::content_hash;
 use crate::commands::reversals::reopening::REVERSED_CONTENT;
 use crate::commands::reversals::reversal::OnReturned;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Decision, Step, Success, content_hash};
 use crate::tables::TrackedEvent;
 use crate::tables::reports::{Act, FiledReport, Retraction};
 use crate::wire::key::{filed_event_id, filed_record_id};
@@ -174,8 +173,7 @@ impl Inventory {
             let row = row.and_then(|row| self.find_row(&row.store, &row.item));
             let row = row.filter(|_| earlier.content == content_hash(&request.reason));
             return Some(
-                row.map(|row| Success::unchanged(OutcomeRef::Row(row), earlier.last))
-                    .ok_or(Refusal::AlreadyReversed),
+                row.map(|row| Success::unchanged(row, earlier.last)).ok_or(Refusal::AlreadyReversed),
             );
         }
         let selected =
@@ -234,7 +232,7 @@ impl Inventory {
             });
         }
         self.close_after_retraction(step, selected.into_iter().map(|(_, file)| file).collect(), at_ms);
-        Ok(Success { last: Some(last), ..Success::applied(OutcomeRef::Row(shown)) })
+        Ok(Success { last: Some(last), ..Success::applied(shown) })
     }
 
     /// Without the report at `at_ms`, another receipt may belong to another delivery.

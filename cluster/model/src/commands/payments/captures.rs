@@ -3,7 +3,7 @@
 //! A refund is not sent before its payment is captured. Say that 50 is authorized and a unit is cancelled for 10. If the shop captures 40,
 //! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
 
-use crate::commands::op::requests::PaymentReport;
+use super::pay::Pay;
 use crate::commands::refunds::sharing::is_given_back;
 use crate::commands::{Attribution, Step};
 use crate::tables::{Order, OrderSlot};
@@ -18,13 +18,7 @@ impl Order {
 }
 
 impl Inventory {
-    pub(super) fn capture(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) {
+    pub(super) fn capture(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         let id = paying.payment;
         if let Some(amount) = paying.amount {
             self.set_amount(step, by, ix, id, amount);
@@ -63,7 +57,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        paying: &PaymentReport<'_>,
+        paying: &Pay<'_>,
     ) {
         let (id, Some(amount)) = (paying.payment, paying.amount) else { return };
         self.set_amount(step, by, ix, id, amount);

@@ -12,6 +12,7 @@
 //! | `Revoked` | `Failed` | `revoked` |
 
 mod captures;
-mod pay;
+pub mod commit;
+pub mod pay;
 mod purchase;
 mod revocations;

@@ -1,69 +1,151 @@
-//! Records the reports of an order's payments: the one that buys it, deposits and failures. `captures` and `revocations` have the later
-//! steps of a payment.
+//! Records a payment provider's report: the payment that buys an order, a deposit or a failure. `captures` and `revocations` have the
+//! later steps of a payment.
 
+use crate::commands::booking::terms::GoodsChecks;
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::op::requests::PaymentReport;
 use crate::commands::refunds::whole_payments::closing_cause;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
-use crate::tables::OrderSlot;
+use crate::commands::{
+    Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Taking, Work, retry_if, retry_or,
+};
+use crate::tables::orders::OrderPayment;
+use crate::tables::{Order, OrderSlot};
 use crate::{
-    Inventory, OrderEventKind, OrderStatus, Payment, PaymentOutcome, PaymentState, RefundCause, Refusal, Seq,
+    Amount, ArchiveId, HoldId, Inventory, OrderEventKind, OrderId, OrderStatus, Payment, PaymentId,
+    PaymentOutcome, PaymentState, Properties, RefundCause, Refusal, Role, Seq, Target,
 };
 
-impl PaymentReport<'_> {
+#[derive(Clone, Copy)]
+pub struct Pay<'a> {
+    pub order: OrderId,
+    pub payment: &'a PaymentId,
+    pub outcome: PaymentOutcome,
+    pub amount: Option<Amount>,
+    /// Whether the payment is only a part of the price, and so sells nothing.
+    pub is_deposit: bool,
+    /// Whether an expired order reserves its stock again.
+    pub reacquire: bool,
+    /// The hold that the buyer saw, if the report names one.
+    pub hold: Option<HoldId>,
+    pub taking: Taking,
+    pub checks: GoodsChecks<'a>,
+    /// Whether the reports of the payment may arrive in any order, and only some of them with its amount.
+    pub merge: bool,
+}
+
+impl<'a> Handler<'a> for Pay<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::new(Role::Sell, Target::Order(self.order)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.payment.as_str());
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        let usual = scale.once().plus(scale.checking(self.checks.expected));
+        let movements = if self.outcome == PaymentOutcome::Revoked { 2 } else { usual.movements };
+        Work {
+            movements,
+            is_deposit: self.is_deposit,
+            unrefusable: scale.supplying(ArchiveId::Order(self.order), None),
+            ..usual
+        }
+    }
+
+    fn is_recorded_in(&self, order: &Order) -> bool {
+        order.payment(self.payment).is_some_and(|known| known.payment.state != PaymentState::Failed)
+            && self.outcome != PaymentOutcome::Revoked
+            && !order.is_uncaptured(self.payment)
+    }
+
+    /// A report is a retry unless it takes its payment further, or has a better amount. That of a success is better than that of an
+    /// authorization, and a higher authorization is better than a lower one.
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        let Some(OrderPayment { payment, seq }) = order.payment(self.payment) else {
+            return retry_if(self.outcome == PaymentOutcome::Pending, ix, 0);
+        };
+        let rare = &order.tagged.rare;
+        let is_uncaptured = order.is_uncaptured(&payment.id);
+        let has_authorized_amount = is_uncaptured || rare.authorized_amounts.contains(&payment.id);
+        let has_failed = payment.state == PaymentState::Failed;
+        let exists = Refusal::PaymentExists { payment: payment.id.clone(), state: payment.state };
+        match self.outcome {
+            _ if order.is_revoked(&payment.id) => return retry_if(true, ix, *seq),
+            PaymentOutcome::Revoked => return Ok(None),
+            PaymentOutcome::Pending => return retry_if(true, ix, *seq),
+            PaymentOutcome::Failed => {
+                let is_same = has_failed && payment.amount == self.amount;
+                return retry_or(self.merge || is_uncaptured || is_same, ix, *seq, exists);
+            }
+            // A failed payment may succeed later.
+            PaymentOutcome::Authorized | PaymentOutcome::Succeeded if has_failed && !is_uncaptured => {
+                return Ok(None);
+            }
+            PaymentOutcome::Authorized | PaymentOutcome::Succeeded => {}
+        }
+        let is_deposit =
+            order.progress().deposits.contains(&payment.id) && !rare.former_finals.contains(&payment.id);
+        let has_other_currency =
+            payment.amount.zip(self.amount).is_some_and(|(known, new)| known.currency() != new.currency());
+        if is_deposit != self.is_deposit || has_other_currency {
+            return Err(exists);
+        }
+        match (self.outcome, payment.amount, self.amount) {
+            (PaymentOutcome::Authorized, known, new) => {
+                retry_if(new <= known || (known.is_some() && !has_authorized_amount), ix, *seq)
+            }
+            (_, _, new) if has_authorized_amount => retry_if(!is_uncaptured && new.is_none(), ix, *seq),
+            (_, None, Some(_)) if self.merge => Ok(None),
+            (_, known, new) => retry_or(known == new || (new.is_none() && self.merge), ix, *seq, exists),
+        }
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        let known = order.payment(self.payment).map(|known| &known.payment);
+        let has_effect = known.is_some_and(|known| known.state != PaymentState::Failed);
+        let is_uncaptured = order.is_uncaptured(self.payment);
+        let is_full = order.payments.len() as u64 >= state.config.max_order_payments;
+        match self.outcome {
+            PaymentOutcome::Revoked => state.revoke_payment(step, cx.by, ix, self.payment),
+            PaymentOutcome::Succeeded if is_uncaptured && has_effect => state.capture(step, cx.by, ix, self),
+            PaymentOutcome::Succeeded if is_uncaptured => {
+                let amount = self.amount.or(known.and_then(|known| known.amount));
+                state.change_order(ix, |order| order.mark_captured(self.payment, self.amount));
+                state.take_payment(step, cx.by, ix, &Pay { amount, ..*self });
+            }
+            PaymentOutcome::Succeeded | PaymentOutcome::Authorized if has_effect || is_uncaptured => {
+                state.restate_amount(step, cx.by, ix, self);
+            }
+            PaymentOutcome::Succeeded => state.take_payment(step, cx.by, ix, self),
+            PaymentOutcome::Authorized => {
+                state.change_order_tags(ix, |tags| tags.rare.uncaptured.push(self.payment.clone()));
+                state.take_payment(step, cx.by, ix, self);
+            }
+            PaymentOutcome::Failed if is_full && !self.merge => {
+                return Err(Refusal::TooManyPayments { limit: state.config.max_order_payments });
+            }
+            PaymentOutcome::Failed if !is_full => state.record_failed_payment(step, cx.by, ix, self),
+            PaymentOutcome::Failed | PaymentOutcome::Pending => {
+                return Ok(Success::unchanged(ix, Seq(0)));
+            }
+        }
+        Ok(Success::applied(ix))
+    }
+}
+
+impl Pay<'_> {
     fn in_state(&self, state: PaymentState) -> Payment {
         Payment { id: self.payment.clone(), state, amount: self.amount }
     }
 }
 
 impl Inventory {
-    pub(crate) fn pay_order(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        let known = order.payment(paying.payment).map(|known| &known.payment);
-        let has_effect = known.is_some_and(|known| known.state != PaymentState::Failed);
-        let is_uncaptured = order.is_uncaptured(paying.payment);
-        let is_full = order.payments.len() as u64 >= self.config.max_order_payments;
-        match paying.outcome {
-            PaymentOutcome::Revoked => self.revoke_payment(step, by, ix, paying.payment),
-            PaymentOutcome::Succeeded if is_uncaptured && has_effect => self.capture(step, by, ix, paying),
-            PaymentOutcome::Succeeded if is_uncaptured => {
-                let amount = paying.amount.or(known.and_then(|known| known.amount));
-                self.change_order(ix, |order| order.mark_captured(paying.payment, paying.amount));
-                self.take_payment(step, by, ix, &PaymentReport { amount, ..*paying });
-            }
-            PaymentOutcome::Succeeded | PaymentOutcome::Authorized if has_effect || is_uncaptured => {
-                self.restate_amount(step, by, ix, paying);
-            }
-            PaymentOutcome::Succeeded => self.take_payment(step, by, ix, paying),
-            PaymentOutcome::Authorized => {
-                self.change_order_tags(ix, |tags| tags.rare.uncaptured.push(paying.payment.clone()));
-                self.take_payment(step, by, ix, paying);
-            }
-            PaymentOutcome::Failed if is_full && !paying.merge => {
-                return Err(Refusal::TooManyPayments { limit: self.config.max_order_payments });
-            }
-            PaymentOutcome::Failed if !is_full => self.record_failed_payment(step, by, ix, paying),
-            PaymentOutcome::Failed | PaymentOutcome::Pending => {
-                return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
-            }
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Decides what a new authorization or success does for its order.
-    fn take_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) {
+    fn take_payment(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         let order = self.orders.get(ix);
         let is_authorization = paying.outcome == PaymentOutcome::Authorized;
         if paying.is_deposit {
@@ -126,7 +208,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        paying: &PaymentReport<'_>,
+        paying: &Pay<'_>,
         cause: RefundCause,
     ) {
         if self.rules().derived_refund_keys {
@@ -140,7 +222,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        paying: &PaymentReport<'_>,
+        paying: &Pay<'_>,
     ) {
         debug_assert!(
             self.orders.get(ix).payment(paying.payment).is_none(),
@@ -153,13 +235,7 @@ impl Inventory {
 
     /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
     /// nothing, so it does not matter which lines the buyer saw.
-    fn record_deposit(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &PaymentReport<'_>,
-    ) {
+    fn record_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         debug_assert!(
             !self.orders.get(ix).progress().deposits.contains(paying.payment),
             "a deposit counts once"

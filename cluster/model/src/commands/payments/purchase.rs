@@ -1,9 +1,8 @@
 //! Takes the goods of an order for its final payment, or commits them without one.
 
-use crate::commands::op::Timing;
-use crate::commands::op::requests::{Conditions, PaymentReport};
+use super::pay::Pay;
 use crate::commands::refunds::whole_payments::{closing_cause, may_reacquire};
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Step, Timing};
 use crate::tables::OrderSlot;
 use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
 
@@ -14,7 +13,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        paying: &PaymentReport<'_>,
+        paying: &Pay<'_>,
     ) -> Result<(), RefundCause> {
         let order = self.orders.get(ix);
         closing_cause(order).map_or(Ok(()), Err)?;
@@ -42,7 +41,7 @@ impl Inventory {
     }
 
     /// Holdfast has no prices, so only the report can say that a payment is for the lines of an order that has grown.
-    fn may_be_for_other_lines(&self, ix: OrderSlot, paying: &PaymentReport<'_>) -> bool {
+    fn may_be_for_other_lines(&self, ix: OrderSlot, paying: &Pay<'_>) -> bool {
         let order = self.orders.get(ix);
         (order.tagged.rare.has_grown && paying.hold.is_none() && paying.checks.expected.is_empty())
             || paying.hold.is_some_and(|seen| seen != order.hold)
@@ -54,7 +53,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
-        paying: &PaymentReport<'_>,
+        paying: &Pay<'_>,
     ) -> Result<(), Refusal> {
         let refuses_short = paying.checks.refuses_short;
         #[cfg(feature = "planted-bugs")]
@@ -74,7 +73,7 @@ impl Inventory {
     }
 
     /// Reserves the goods of an expired order again, and sells or commits them. With `may_move`, its group may supply them.
-    fn take_expired_goods(
+    pub(super) fn take_expired_goods(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -106,41 +105,6 @@ impl Inventory {
             return false;
         }
         self.orders.get(ix).is_deferred()
-    }
-
-    /// Commits a deferred order without a payment.
-    pub(crate) fn commit_order(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        conditions: Conditions,
-        refuses_short: bool,
-        reacquire: bool,
-    ) -> Decision {
-        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
-        let status = order.status;
-        let may_commit = match status {
-            OrderStatus::Placed => true,
-            OrderStatus::Expired => reacquire && may_reacquire(order),
-            OrderStatus::Committed => order.tagged.rare.is_withheld,
-            OrderStatus::Paid | OrderStatus::Fulfilled | OrderStatus::Cancelled => false,
-        };
-        if !may_commit || !order.is_deferred() {
-            return Err(order.conflict());
-        }
-        self.check_conditions(conditions, hold, None)?;
-        if status == OrderStatus::Expired {
-            self.take_expired_goods(step, by, ix, Timing::Decision, refuses_short)?;
-        } else if status == OrderStatus::Placed {
-            if refuses_short {
-                self.supply_short_lines(step, by, ix)?;
-            }
-            self.reserve_sold_units(step, ix)?;
-            self.commit(step, by, self.hold_of(ix));
-        }
-        self.mark_committed(step, by, ix, None);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// Follows the commit of an order's units, which an `authorization` may have caused.

@@ -4,35 +4,23 @@
 
 use std::collections::BTreeSet;
 
-use super::records::{NewRefund, unused_refund_id};
-use super::sharing::{is_given_back, requested_refund, share_amount};
 use crate::collections::btree::set_of;
 use crate::commands::booking::notices::Notice;
-use crate::commands::op::content::content_hash;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
-use crate::tables::orders::held::{RefundHold, release_hash};
+use crate::commands::{Attribution, Step, content_hash};
+use crate::tables::orders::held::RefundHold;
 use crate::tables::{Order, OrderSlot};
-use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_DISMISSED, REFUND_HELD};
+use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_HELD};
 use crate::{
     Amount, HoldCause, Inventory, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed,
     PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
 };
 
 const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
-const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);
+pub const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);
 const PAID_NOTICE: &str = "held_refund_paid";
 
-/// The state of a refund after its release with `amount`.
-pub fn after_release(order: &Order, owed: &Owed, amount: Option<Amount>) -> RefundHold {
-    if amount.is_none() || amount == order.amount_of(owed) {
-        RefundHold::Released
-    } else {
-        RefundHold::Replaced(amount)
-    }
-}
-
 /// Refuses a decision on a refund that does not wait for one. A dismissal may have been a mistake.
-fn check_undecided(order: &Order, owed: &Owed) -> Result<(), Refusal> {
+pub fn check_undecided(order: &Order, owed: &Owed) -> Result<(), Refusal> {
     let is_undecided = matches!(order.hold_of(owed), Some(RefundHold::Held(_) | RefundHold::Dismissed));
     match owed {
         _ if is_undecided && !order.tagged.withdrawn.contains(owed) => Ok(()),
@@ -189,92 +177,6 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn release_refund(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        owed: &Owed,
-        amount: Option<Amount>,
-    ) -> Decision {
-        let known = self.orders.get(ix);
-        check_undecided(known, owed)?;
-        let hold = after_release(known, owed, amount);
-        let RefundHold::Replaced(Some(amount)) = hold else {
-            // Other refunds may have used the money of a dismissed one.
-            if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (known.hold_of(owed), owed)
-                && let Some(Refund { amount: Some(amount), payment, .. }) = known.refund(id)
-            {
-                share_amount(known, *amount, Some(payment))?;
-            }
-            let is_unpriced = known.hold_of(owed) == Some(AMOUNT_NEEDED);
-            let may_fall_short = is_unpriced && known.accounts().len() > 1;
-            self.set_hold(ix, owed, Some(hold));
-            self.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
-            self.announce_due(step, by, ix, owed);
-            if may_fall_short {
-                self.notify_of_cap(step, ix);
-            }
-            return Ok(Success::applied(OutcomeRef::Order(ix)));
-        };
-        if amount.minor_units() == 0 {
-            return Err(Refusal::QuantityOutOfRange { row: None });
-        }
-        let mut order = known.clone();
-        order.set_hold(owed, Some(hold));
-        let only = if let Owed::Payment(payment) = owed { Some(payment) } else { None };
-        if let Some(payment) = only {
-            // Accepting any other payment would mean that it has bought the order.
-            if !order.progress().deposits.contains(payment) {
-                return Err(order.conflict());
-            }
-            for known in order.payments.iter_mut().filter(|known| known.payment.id == *payment) {
-                known.payment.state = PaymentState::Accepted;
-            }
-        }
-        let shares = share_amount(&order, amount, only)?;
-        let content = release_hash(owed, amount);
-        let id = unused_refund_id(&order, content);
-        self.change_order(ix, |known| *known = order);
-        self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
-    pub(crate) fn dismiss_refund(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        owed: &Owed,
-    ) -> Decision {
-        let order = self.orders.get(ix);
-        let is_due =
-            order.is_unpaid(owed) && !order.is_suspended(owed) && !order.tagged.withdrawn.contains(owed);
-        if !(is_due && self.rules().refunds_follow_provider) {
-            check_undecided(order, owed)?;
-        }
-        // The end of the order gave back only what this refund had left.
-        let earlier = requested_refund(order, owed)
-            .filter(|it| is_due && order.is_undone() && it.seq.0 < order.status_seq);
-        let freed = earlier.map(|it| (it.payment.clone(), it.amount, is_given_back(order, &it.payment)));
-        let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
-        self.set_hold(ix, owed, Some(RefundHold::Dismissed));
-        if self.rules().refunds_explained {
-            let reason = Reason::new(REFUND_DISMISSED).ok();
-            let by = Attribution { reason: reason.as_ref(), ..by };
-            self.announce_withdrawn(step, by, ix, owed);
-        } else {
-            self.raise_version(ix);
-        }
-        match freed {
-            Some((payment, amount @ Some(_), true)) => self.give_back(step, by, ix, payment, amount),
-            Some(_) => self.notify_of_shortfall(step, ix),
-            None if has_shrunk_others => self.notify_of_shortfall(step, ix),
-            None => {}
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Follows the payment of a refund, which may have been on its way when it was held.
     pub(super) fn note_if_held(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         let order = self.orders.get(ix);
@@ -305,7 +207,7 @@ impl Inventory {
         self.notify(step, ix, "withdrawn_refund_paid", text);
     }
 
-    fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
+    pub(super) fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
         let now = self.clock.now;
         self.change_order(ix, |order| {
             order.set_hold(owed, hold);

@@ -1,10 +1,16 @@
 //! The money that an order owes its buyer: refunds, and chargebacks, which withdraw them.
 
-pub mod chargebacks;
+pub mod charge_back;
+pub mod dismiss;
 mod fitting;
-pub mod held;
+mod held;
 mod keys;
-mod payouts;
+pub mod mark_failed;
+pub mod mark_paid;
+pub mod mark_payment_refunded;
 pub mod records;
+pub mod release;
+pub mod request;
+pub mod reverse_chargeback;
 pub mod sharing;
 pub mod whole_payments;

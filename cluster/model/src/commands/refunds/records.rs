@@ -1,15 +1,12 @@
 //! Makes refunds due. `sharing` decides their amounts, `keys` gives them their keys, and `payouts` records what became of them.
 
-use super::fitting::share_paid;
-use super::sharing::{Extent, PaymentShare, share_amount};
+use super::sharing::{Extent, PaymentShare};
 use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::commands::op::content::{content_hash, refund_hash};
-use crate::commands::op::requests::RefundRequest;
-use crate::commands::{Attribution, Decision, OutcomeRef, Step, Success};
+use crate::commands::{Attribution, Step, content_hash};
 use crate::tables::{Order, OrderSlot};
 use crate::{
-    Amount, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId,
-    PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
+    Amount, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, Payment, PaymentId, PaymentState,
+    Reason, Refund, RefundId, notice_id,
 };
 
 /// The number of refunds, or of their earlier keys, at which an order takes no request for another. A chargeback emits an event for each
@@ -83,7 +80,7 @@ impl Inventory {
         self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
     }
 
-    fn add_refunds(
+    pub(super) fn add_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -115,49 +112,6 @@ impl Inventory {
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
             }
         }
-    }
-
-    /// Records a refund that belongs to no cancellation and no edit. It is due unless the provider has paid it already.
-    pub(crate) fn request_refund(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        RefundRequest { id, amount, payment, is_paid }: RefundRequest<'_>,
-    ) -> Decision {
-        let (order, content) = (self.orders.get(ix), refund_hash(amount, payment, is_paid));
-        if amount.minor_units() == 0 {
-            return Err(Refusal::QuantityOutOfRange { row: None });
-        }
-        if let Some(payment) = payment.filter(|payment| order.payment(payment).is_none()) {
-            return Err(Refusal::UnknownPayment { order: order.id, payment: payment.clone() });
-        }
-        if order.refunds().len() >= MAX_REFUNDS {
-            return Err(Refusal::OrderHistoryFull);
-        }
-        let shares = match share_amount(order, amount, payment) {
-            Err(_) if is_paid && self.rules().refunds_follow_provider => share_paid(order, amount, payment)?,
-            shares => shares?,
-        };
-        let paid = if is_paid { shares.clone() } else { Vec::new() };
-        for (payment, share) in &paid {
-            self.split_due_payment(step, by, ix, payment, share.unwrap_or(amount));
-        }
-        self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
-        self.add_refunds(
-            step,
-            by,
-            ix,
-            NewRefund { id: id.clone(), content, lines: Vec::new(), shares },
-            is_paid,
-        );
-        for (payment, _) in &paid {
-            self.fit_refunds(step, by, ix, payment);
-            if self.orders.get(ix).progress().charged_back.contains(payment) {
-                self.notify_of_double_refund(step, ix);
-            }
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// Does what a cancellation needs besides its own refunds, which start at position `first`.

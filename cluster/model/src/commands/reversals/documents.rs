@@ -2,8 +2,7 @@
 
 use crate::commands::booking::lines::{MergedLine, part_of};
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::op::Timing;
-use crate::commands::{Attribution, RowName, Step};
+use crate::commands::{Attribution, RowName, Step, Timing};
 use crate::tables::recent::events::{EventKind, Report};
 use crate::tables::{HoldSlot, signed};
 use crate::{

@@ -1,9 +1,12 @@
 //! The rules for stock rows.
 
-mod agreements;
+pub mod adjust;
+pub mod agree;
+pub mod create;
 pub mod facts;
 mod future_counts;
-mod lifecycle;
+pub mod reactivate;
 mod repair;
-mod stock;
-mod store_records;
+pub mod retire;
+pub mod set_policy;
+pub mod withdraw_agreement;

@@ -159,7 +159,7 @@ impl Inventory {
                         }
                     }
                 }
-                self.retire_sku(step, by, row, true).expect("the row is empty");
+                self.retire_row(step, by, row, true).expect("the row is empty");
             }
         }
     }

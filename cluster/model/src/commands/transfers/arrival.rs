@@ -3,8 +3,7 @@
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::transit::conflict;
-use crate::commands::op::requests::Conditions;
-use crate::commands::{Attribution, Decision, Step};
+use crate::commands::{Attribution, Conditions, Decision, Step};
 use crate::tables::{RowSlot, Transfer, TransferSlot, signed};
 use crate::{
     BlockedGoods, HoldId, Inventory, MovementKind, Quantity, Refusal, Seq, TransferId, TransferStatus, codec,

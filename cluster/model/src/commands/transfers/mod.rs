@@ -1,6 +1,11 @@
 //! The rules for transfers between stores and for expected deliveries.
 
+pub mod amend;
 pub mod arrival;
+pub mod cancel;
+pub mod close;
 mod requests;
-mod shipping;
-pub mod transit;
+pub mod reschedule;
+pub mod ship;
+pub mod ship_request;
+mod transit;

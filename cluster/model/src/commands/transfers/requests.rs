@@ -1,17 +1,15 @@
-//! Requests a transfer, and ships or cancels the request.
+//! Requests a transfer, and cancels the request.
 //!
 //! A request is a transfer that has sent no units yet, with a hold that reserves them in the source store. Readers of the feed
 //! therefore see a reservation, and later its release and an ordinary shipment.
 
-use super::transit::conflict;
+use super::ship::Ship;
 use crate::commands::booking::book::out_of_range;
-use crate::commands::op::Timing;
-use crate::commands::op::requests::Shipment;
-use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::commands::{Attribution, Decision, RowName, Step, Success};
 use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{EndedBy, Hold, HoldLine, RowSlot, Transfer, TransferSlot, signed};
+use crate::tables::{EndedBy, Hold, HoldLine, Transfer, TransferSlot, signed};
 use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Inventory, MovementKind, ReasonCode, Refusal, ShortLine, StoreId,
+    Cause, ClusterTime, HoldId, HoldKind, Inventory, MovementKind, ReasonCode, Refusal, StoreId,
     TransferStatus,
 };
 
@@ -22,7 +20,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         source: &StoreId,
-        shipment @ Shipment { id, item, .. }: Shipment<'_>,
+        shipment @ Ship { id, item, .. }: Ship<'_>,
     ) -> Result<TransferSlot, Refusal> {
         let (hold, qty) = (id.request_hold(), shipment.qty.get());
         let names = [source, shipment.to].map(|store| RowName { store, item });
@@ -62,57 +60,7 @@ impl Inventory {
         Ok(self.add_transfer(request))
     }
 
-    /// Ships `qty` units of a request, or all of them, and frees the rest. Goods that have left are booked even if the request
-    /// was cancelled in the meantime.
-    pub(crate) fn ship_request(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: TransferSlot,
-        qty: Option<u64>,
-        timing: Timing,
-    ) -> Decision {
-        let request @ &Transfer { id, from, to, .. } = self.transfers.get(ix);
-        let (is_open, reference) = (request.ended_at.is_none(), request.tagged.reference.clone());
-        let requested =
-            request.tagged.requested.filter(|_| request.is_request() && (is_open || timing.is_fact()));
-        let requested = requested.ok_or_else(|| conflict(request))?;
-        let qty = qty.unwrap_or(requested);
-        if qty == 0 {
-            return self.cancel_request(step, by, ix);
-        }
-        if qty > crate::MAX_TOTAL {
-            return Err(out_of_range(self.row_key(from)));
-        }
-        self.check_bookable(from, MovementKind::TransferOut, signed(qty))?;
-        if !timing.is_fact() {
-            self.check_shippable(step, from, qty, requested)?;
-        }
-
-        let by = Attribution { reference: reference.as_ref(), ..by };
-        self.kept_row(step, by, to);
-        self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
-        let seq = self.clock.last_seq.0;
-        self.name_incoming_item(step, ix);
-        let last_seq = self.clock.last_seq.0;
-        let shipped_at = self.shipping_time(timing);
-        self.change_transfer(ix, |transfer| {
-            (transfer.qty, transfer.status, transfer.ended_at) = (qty, TransferStatus::Shipped, None);
-            (transfer.made_seq, transfer.last_seq) = (seq, last_seq);
-            transfer.tagged.shipped_at = shipped_at;
-        });
-        self.annotate_incoming(step, ix);
-        if reference.is_some() {
-            self.note_departure(id, timing);
-        }
-        // The hold lets go after the units have left, so that no movement shows them as available.
-        if is_open {
-            self.release_request(step, by, id.request_hold())?;
-        }
-        Ok(Success { last: Some(crate::Seq(seq)), ..Success::applied(OutcomeRef::Transfer(ix)) })
-    }
-
-    pub(crate) fn cancel_request(
+    pub(super) fn cancel_request(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -128,28 +76,17 @@ impl Inventory {
             (request.status, request.ended_at, request.last_seq) =
                 (TransferStatus::Cancelled, Some(now), seq);
         });
-        Ok(Success::applied(OutcomeRef::Transfer(ix)))
+        Ok(Success::applied(ix))
     }
 
-    fn release_request(&mut self, step: &mut Step, by: Attribution<'_>, hold: HoldId) -> Result<(), Refusal> {
-        let ix = self.holds.find(hold).expect("an open request has its hold");
-        self.release_parts(step, of_request(by), ix, None, EndedBy::Release).map(drop)
-    }
-
-    /// A count may have found fewer units than the request reserves, and those beyond it must be free.
-    fn check_shippable(
+    pub(super) fn release_request(
         &mut self,
         step: &mut Step,
-        from: RowSlot,
-        qty: u64,
-        requested: u64,
+        by: Attribution<'_>,
+        hold: HoldId,
     ) -> Result<(), Refusal> {
-        let available = self.rows.get(from).on_hand() - signed(self.extras.get(from).blocked);
-        if available < signed(qty) {
-            let line = ShortLine { row: self.row_key(from), requested: qty, available: available.max(0) };
-            return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
-        }
-        if qty > requested { self.check_sendable(step, from, qty - requested) } else { Ok(()) }
+        let ix = self.holds.find(hold).expect("an open request has its hold");
+        self.release_parts(step, of_request(by), ix, None, EndedBy::Release).map(drop)
     }
 }
 

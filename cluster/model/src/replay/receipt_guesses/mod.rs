@@ -20,9 +20,8 @@ use self::movements::{occurred_at_ms, settles_doubt};
 use self::notices::cause_of;
 use self::rules::OtherBooking;
 use crate::commands::Step;
-use crate::commands::booking::notices::Notice;
+use crate::commands::booking::notices::{Notice, receipt_notice_id};
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::receipt_notices::letter_of;
 use crate::tables::RowSlot;
 use crate::types::stores::letter::RECEIPT_REMOVED_BY_IMPORT;
 use crate::{Inventory, MovementKind, Record};
@@ -81,7 +80,7 @@ impl Inventory {
 
         let key = self.row_key(row);
         let counted = self.latest_count(row).map(|count| count.utc(self.clock.utc()).0);
-        let noticed_cause = self.open_notice(step, letter_of(&key)).map(|it| it.code.as_str());
+        let noticed_cause = self.open_notice(step, receipt_notice_id(&key)).map(|it| it.code.as_str());
         let has_notice = noticed_cause.is_some();
         if noticed_cause != Some(RECEIPT_REMOVED_BY_IMPORT) {
             arrivals.removed_qty = 0;
@@ -104,7 +103,7 @@ impl Inventory {
                 self.notify_of_receipt(step, &key, pair);
             }
             None if !arrivals.needs_count && (has_notice || known.noticed_at_ms.is_some()) => {
-                step.notices.push(Notice::Close(letter_of(&key)));
+                step.notices.push(Notice::Close(receipt_notice_id(&key)));
             }
             _ => {}
         }

@@ -4,8 +4,7 @@ use serde_json::json;
 
 use super::rules::OtherBooking;
 use crate::commands::Step;
-use crate::commands::booking::notices::{Notice, cause_about, raise};
-use crate::commands::receipt_notices::letter_of;
+use crate::commands::booking::notices::{Notice, cause_about, raise, receipt_notice_id};
 use crate::tables::arrivals::Arrival;
 use crate::types::stores::letter::{
     ADJUSTED_AFTER_RECEIPT, ADJUSTED_BEFORE_RECEIPT, COUNTED_BEFORE_RECEIPT, POSSIBLE_DOUBLE_RECEIPT,
@@ -20,7 +19,7 @@ impl Inventory {
         row: &RowKey,
         (other, receipt): (OtherBooking<'_>, &Arrival),
     ) {
-        if self.withholds_receipt_notices() && self.open_notice(step, letter_of(row)).is_none() {
+        if self.withholds_receipt_notices() && self.open_notice(step, receipt_notice_id(row)).is_none() {
             return;
         }
         let (other_seq, other_qty, text) = match other {
@@ -69,20 +68,20 @@ impl Inventory {
             }
         };
         // A stored letter would keep its body.
-        step.notices.push(Notice::Close(letter_of(row)));
+        step.notices.push(Notice::Close(receipt_notice_id(row)));
         let body = if matches!(other, OtherBooking::LaterAdjustment(_) | OtherBooking::Import(_)) {
             json!({ "earlierSeq": receipt.seq.0, "earlierQty": receipt.qty, "seq": other_seq.0, "qty": other_qty })
         } else {
             json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
         };
-        raise(step, letter_of(row), &row.store, cause_about(cause_of(other), &row.item), body, &text);
+        raise(step, receipt_notice_id(row), &row.store, cause_about(cause_of(other), &row.item), body, &text);
     }
 
     /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.
     pub(super) fn open_notice<'a>(&'a self, step: &'a Step, id: DeadLetterId) -> Option<&'a LetterCause> {
         for notice in step.notices.iter().rev() {
             match notice {
-                Notice::Raise(raised, _, cause) if *raised == id => return Some(cause),
+                Notice::Raise { id: raised, cause, .. } if *raised == id => return Some(cause),
                 Notice::Close(closed) if *closed == id => return None,
                 _ => {}
             }

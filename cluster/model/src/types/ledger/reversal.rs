@@ -183,6 +183,13 @@ pub enum Irreversible {
     TooOld,
 }
 
+impl ReversalLookup {
+    /// The movements that a look-up has found, if there was one.
+    pub(crate) fn originals(lookup: Option<&Self>) -> &[Original] {
+        if let Some(Self::Found(originals) | Self::Tagged(originals)) = lookup { originals } else { &[] }
+    }
+}
+
 impl Command {
     /// Attaches the result of the leader's ledger look-up to a reversal or a void. Leaves other commands unchanged.
     pub fn attach_originals(&mut self, found: ReversalLookup) {
@@ -197,15 +204,10 @@ impl Command {
 
     /// The movements that the leader has attached to a reversal or a void.
     pub(crate) fn originals(&self) -> &[Original] {
-        let lookup = match self.plain() {
-            Self::Reverse(reverse) => &reverse.lookup,
-            Self::StoreEvent(event) => &event.lookup,
-            _ => return &[],
-        };
-        if let Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) = lookup {
-            originals
-        } else {
-            &[]
+        match self.plain() {
+            Self::Reverse(reverse) => ReversalLookup::originals(reverse.lookup.as_ref()),
+            Self::StoreEvent(event) => ReversalLookup::originals(event.lookup.as_ref()),
+            _ => &[],
         }
     }
 }

@@ -130,6 +130,16 @@ pub enum Owed {
     Refund(RefundId),
 }
 
+impl Owed {
+    /// The id of the payment or the refund.
+    pub(crate) fn as_str(&self) -> &str {
+        match self {
+            Self::Payment(id) => id.as_str(),
+            Self::Refund(id) => id.as_str(),
+        }
+    }
+}
+
 /// The part of a refund's idempotency key that is unique within its order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefundKey {

@@ -222,6 +222,7 @@ impl FactRef<'_> {
 
 impl Command {
     /// The sale, receipt or stock count that this command reports, or `None` for any other command.
+    #[inline]
     pub(crate) fn fact(&self) -> Option<FactRef<'_>> {
         let (store, item, kind, reason, reference, event) = match self.plain() {
             Self::RecordSale { store, item, qty, reason, reference, event } => {

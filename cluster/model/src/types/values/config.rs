@@ -142,18 +142,6 @@ impl Default for Retention {
     }
 }
 
-/// The model version that a command with these changes needs.
-pub(crate) const fn model_version_of(mut changes: &[ConfigChange]) -> u32 {
-    let mut needed = 1;
-    while let [change, rest @ ..] = changes {
-        if change.setting.model_version() > needed {
-            needed = change.setting.model_version();
-        }
-        changes = rest;
-    }
-    needed
-}
-
 impl Default for Config {
     fn default() -> Self {
         Self {

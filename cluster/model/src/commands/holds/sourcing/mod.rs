@@ -30,8 +30,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::collections::btree::set_of;
+use crate::commands::Terms;
 use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::op::requests::Terms;
 use crate::state::components_of;
 use crate::state::orders::ranking::Penalty;
 use crate::tables::catalog::Components;

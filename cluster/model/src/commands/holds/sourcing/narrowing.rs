@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::Demand;
-use crate::commands::op::requests::Terms;
+use crate::commands::Terms;
 use crate::state::orders::supply::NARROWING_RATIO;
 use crate::tables::groups::Group;
 use crate::tables::rows::supply::StoreSet;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use crate::commands::booking::lines::{merge_lines, part_of};
 use crate::commands::booking::units::{Units, line_of, row_of};
-use crate::commands::op::Timing;
-use crate::commands::op::requests::{Conditions, FulfilRequest, OrderReturn, Taking};
+use crate::commands::orders::fulfillment::FulfilRequest;
+use crate::commands::orders::returns::OrderReturn;
 use crate::commands::pairing::file::DocumentSlot;
 use crate::commands::reversals::documents::unused_id;
-use crate::commands::{Attribution, Step};
+use crate::commands::{Attribution, Conditions, Step, Taking, Timing};
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report};
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{Act, FiledReport};

@@ -6,9 +6,7 @@ use std::collections::BTreeMap;
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::commands::booking::units::{Units, line_of, row_of};
-use crate::commands::op::content::content_hash;
-use crate::commands::op::requests::Terms;
-use crate::commands::{Attribution, Step};
+use crate::commands::{Attribution, Step, Terms, content_hash};
 use crate::tables::OrderSlot;
 use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
 

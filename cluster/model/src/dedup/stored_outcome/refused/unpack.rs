@@ -3,7 +3,9 @@
 use super::Refused;
 use crate::dedup::StateReader;
 use crate::dedup::stored_outcome::named_rows::{as_performed, requested, rows_named};
-use crate::{Amount, Command, GroupId, OrderAction, OrderPart, PaymentId, Refusal, ShortLine, Source};
+use crate::{
+    Action, Amount, Command, GroupId, OrderAction, OrderPart, Owed, PaymentId, Refusal, ShortLine, Source,
+};
 
 impl Refused {
     pub fn refusal(&self, command: &Command, state: &impl StateReader) -> Option<Refusal> {
@@ -197,14 +199,28 @@ fn payment_of(command: &Command) -> Option<PaymentId> {
                 | OrderAction::Refund { payment },
             ..
         } => Some(payment.clone()),
-        Command::Action(action) => action.ids().0.cloned(),
+        Command::Action(action) => match &**action {
+            Action::Refund { payment, .. } => payment.clone(),
+            Action::Chargeback { payment, .. }
+            | Action::ReverseChargeback { payment, .. }
+            | Action::ReleaseRefund { refund: Owed::Payment(payment), .. }
+            | Action::DismissRefund { refund: Owed::Payment(payment), .. } => Some(payment.clone()),
+            _ => None,
+        },
         _ => None,
     }
 }
 
 fn part_of(command: &Command) -> Option<OrderPart> {
     if let Command::Action(action) = command {
-        return action.ids().1.cloned().map(OrderPart::Refund);
+        return match &**action {
+            Action::Refund { refund, .. }
+            | Action::ReleaseRefund { refund: Owed::Refund(refund), .. }
+            | Action::DismissRefund { refund: Owed::Refund(refund), .. } => {
+                Some(OrderPart::Refund(refund.clone()))
+            }
+            _ => None,
+        };
     }
     let Command::Order { action, .. } = command else { return None };
     match action {

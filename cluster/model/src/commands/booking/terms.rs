@@ -1,0 +1,142 @@
+//! What a request can ask for besides its goods. Commands on holds, orders and transfers share these fields.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use crate::commands::content_hash;
+use crate::tables::{HoldSlot, RowSlot};
+use crate::{
+    ExpectedLine, HoldId, Inventory, Line, Metadata, OrderId, Reference, Refusal, Rerouting, RowKey,
+    UtcMillis,
+};
+
+/// Whether a command asks for goods to move, or reports that they have.
+#[derive(Clone, Copy)]
+pub enum Timing {
+    Decision,
+    /// A fact is never refused for lack of stock.
+    Fact {
+        occurred_at: UtcMillis,
+    },
+}
+
+impl Timing {
+    pub const fn is_fact(self) -> bool {
+        matches!(self, Self::Fact { .. })
+    }
+}
+
+/// What a caller expects of an order, a block or a transfer. A retry is exempt, because its first attempt has usually changed that.
+#[derive(Clone, Copy, Default)]
+pub struct Conditions {
+    pub hold: Option<HoldId>,
+    pub open_qty: Option<u64>,
+    /// `perform` checks this one.
+    pub version: Option<u64>,
+}
+
+impl Conditions {
+    pub fn check_open_qty(self, open: u64) -> Result<(), Refusal> {
+        if self.open_qty.is_none_or(|expected| expected == open) {
+            Ok(())
+        } else {
+            Err(Refusal::OpenQtyChanged { open })
+        }
+    }
+}
+
+/// How reserved units leave the store. With `force`, a decision may take blocked units too.
+#[derive(Clone, Copy)]
+pub struct Taking {
+    pub timing: Timing,
+    pub force: bool,
+}
+
+/// What a checkout or a payment requires of its goods.
+#[derive(Clone, Copy)]
+pub struct GoodsChecks<'a> {
+    pub refuses_short: bool,
+    /// The basket that was priced, if it is not empty.
+    pub expected: &'a [ExpectedLine],
+}
+
+/// What a hold or an order asks for besides its lines. The encoding is part of its content hash.
+#[derive(Clone, Copy, Serialize)]
+pub struct Terms<'a> {
+    pub accept_until: Option<UtcMillis>,
+    pub forced: &'a [RowKey],
+    pub metadata: &'a Metadata,
+    pub live_only: bool,
+    pub rerouting: Option<&'a Rerouting>,
+    /// The order that asks, and for a new one whether it is immediate.
+    #[serde(skip)]
+    pub order: Option<(OrderId, bool)>,
+    /// The reference of a new order, under which its goods may have been sold already.
+    #[serde(skip)]
+    pub reference: Option<&'a Reference>,
+    /// Whether the forced goods have left already, so that no stop-sale can keep them.
+    #[serde(skip)]
+    pub is_fact: bool,
+}
+
+impl<'a> Terms<'a> {
+    /// The terms on which Holdfast itself changes the lines of an order.
+    pub const fn of_order(order: OrderId, metadata: &'a Metadata) -> Self {
+        Self {
+            accept_until: None,
+            forced: &[],
+            metadata,
+            live_only: false,
+            rerouting: None,
+            order: Some((order, false)),
+            reference: None,
+            is_fact: false,
+        }
+    }
+
+    /// Adds the terms to a hash. A request without any keeps the hash that earlier releases stored.
+    #[inline]
+    pub fn mix(&self, content: u64) -> u64 {
+        let Self { accept_until, forced, metadata, live_only, rerouting, .. } = *self;
+        let is_plain = accept_until.is_none() && forced.is_empty() && metadata.is_empty();
+        if is_plain && !live_only && rerouting.is_none() {
+            content
+        } else {
+            content_hash(&(content, content_hash(self)))
+        }
+    }
+}
+
+impl Inventory {
+    /// Checks the caller's conditions on the hold of an order, or on a block. `lines` are those of the command.
+    pub(crate) fn check_conditions(
+        &self,
+        conditions: Conditions,
+        ix: HoldSlot,
+        lines: Option<&[Line]>,
+    ) -> Result<(), Refusal> {
+        let hold = self.holds.get(ix);
+        if conditions.hold.is_some_and(|expected| expected != hold.id) {
+            return Err(Refusal::HoldChanged { hold: hold.id });
+        }
+        if conditions.open_qty.is_none() {
+            return Ok(());
+        }
+        let named: Option<BTreeSet<RowSlot>> = lines
+            .map(|lines| lines.iter().filter_map(|line| self.row_slot(&line.store, &line.item)).collect());
+        let open =
+            hold.reserved_lines().filter(|(row, _)| named.as_ref().is_none_or(|rows| rows.contains(row)));
+        conditions.check_open_qty(open.fold(0, |sum: u64, (_, qty)| sum.saturating_add(qty)))
+    }
+}
+
+/// Refuses a command whose record has a `current` version other than the `expected` one. A record without a version passes.
+pub fn check_expected_version(current: Option<u64>, expected: u64) -> Result<(), Refusal> {
+    match current {
+        Some(current_version) if current_version != expected => {
+            Err(Refusal::VersionConflict { current_version })
+        }
+        _ => Ok(()),
+    }
+}

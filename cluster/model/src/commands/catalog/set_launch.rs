@@ -1,0 +1,44 @@
+//! Begins an item's launch, or replaces its terms and keeps its counters. `holds::allowance` enforces it.
+
+use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
+use crate::{Inventory, ItemId, Launch, MAX_ITEM_PARTS, Properties, Quantity, Role, Target, UtcMillis};
+
+pub struct SetLaunch<'a> {
+    pub item: &'a ItemId,
+    /// Until this time, no cart or order can take units.
+    pub starts_at: Option<UtcMillis>,
+    pub limit_per_owner: Option<Quantity>,
+}
+
+impl<'a> Handler<'a> for SetLaunch<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { batchable: false, ..Properties::new(Role::Stock, Target::Cluster) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.item.as_str());
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        // It indexes the entry again.
+        scale.once().plus(MAX_ITEM_PARTS as u64 * RESERVATION)
+    }
+
+    fn record_version(&self, state: &Inventory) -> Option<u64> {
+        Some(state.launch(self.item).map_or(0, Launch::version))
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        let Self { item, starts_at, limit_per_owner } = *self;
+        let mut entry = state.entry_to_mark(item)?;
+        let new = Launch {
+            id: state.catalog.revisions.latest() + 1,
+            since: state.clock.last_seq,
+            ..Launch::default()
+        };
+        let launch = entry.tagged.launch.get_or_insert_with(|| Box::new(new));
+        (launch.starts_at, launch.limit_per_owner) = (starts_at, limit_per_owner);
+        state.set_catalog_entry(&entry, false);
+        Ok(Success::applied(OutcomeRef::Ticked))
+    }
+}

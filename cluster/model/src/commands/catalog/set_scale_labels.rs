@@ -1,0 +1,37 @@
+//! Replaces the rules by which scale labels are read.
+
+use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
+use crate::{CatalogRefusal, Inventory, MAX_SCALE_LABELS, Properties, Role, ScaleLabel, Target};
+
+pub struct SetScaleLabels<'a> {
+    pub rules: &'a [ScaleLabel],
+}
+
+impl<'a> Handler<'a> for SetScaleLabels<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties::new(Role::Stock, Target::Cluster)
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(MAX_SCALE_LABELS as u64 * RESERVATION)
+    }
+
+    fn record_version(&self, state: &Inventory) -> Option<u64> {
+        Some(ScaleLabel::version(state.scale_labels()).unwrap_or(0))
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        let rules = self.rules;
+        for (position, rule) in rules.iter().enumerate() {
+            if position == MAX_SCALE_LABELS
+                || !rule.is_valid()
+                || rules[..position].iter().any(|it| it.overlaps(rule))
+            {
+                return Err(CatalogRefusal::InvalidScaleLabel(position as u64).into());
+            }
+        }
+        state.sums.registry =
+            state.sums.registry.wrapping_add(state.catalog.set_scale_labels(rules.to_vec()));
+        Ok(Success::applied(OutcomeRef::Ticked))
+    }
+}

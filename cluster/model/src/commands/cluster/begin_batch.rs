@@ -1,0 +1,22 @@
+//! The marker at the start of an atomic batch. `crate::apply::transaction` applies the batch.
+
+use crate::commands::{Context, Decision, Handler, Step};
+use crate::{Inventory, Properties, Refusal, Role, Target};
+
+pub struct BeginBatch;
+
+impl<'a> Handler<'a> for BeginBatch {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            idempotent: true,
+            batchable: false,
+            for_till: true,
+            ..Properties::new(Role::Read, Target::Batch)
+        }
+    }
+
+    /// Only a marker that is out of place gets here.
+    fn apply(&self, _: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        Err(Refusal::BatchAborted)
+    }
+}

@@ -1,0 +1,52 @@
+//! Switches to the rules of a later model version, and repairs what the earlier rules have left behind.
+
+use crate::commands::{Context, Decision, Handler, Retry, Step, Success, retry_if};
+use crate::version::Rules;
+use crate::{Inventory, MODEL_VERSION, Outcome, Properties, Refusal, SHOP_FLOOR_VERSION, Target, VERSION_8};
+
+pub struct RaiseModelVersion {
+    pub to: u32,
+}
+
+impl<'a> Handler<'a> for RaiseModelVersion {
+    fn properties(&self) -> Properties<'a> {
+        Properties::administrative(Target::Cluster)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
+        retry_if(self.to == state.clock.model_version, Outcome::ModelVersion(self.to), 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let to = self.to;
+        let current = state.clock.model_version;
+        if to < current {
+            // A refusal can be stored under a key, so this one must not depend on the release that replays it. That of 0.4 said 8.
+            return Err(Refusal::ModelVersion { current, supported: current.max(VERSION_8) });
+        }
+        if to > MODEL_VERSION {
+            return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
+        }
+        let (old, new) = (state.rules(), Rules::for_version(to));
+        state.clock.model_version = to;
+        if new.fixed_creation_times && !old.fixed_creation_times {
+            state.pin_letter_times();
+            state.pin_api_key_times();
+        }
+        if current == SHOP_FLOOR_VERSION && new.removed_rows_return {
+            state.restore_stranded_units(step, cx.by);
+            state.dissolve_kit_rows(step, cx.by);
+            state.review_older_refunds(step, cx.by);
+        }
+        if new.clock_corrections && !old.clock_corrections {
+            state.repair_future_counts(step);
+        }
+        if new.short_lines_checked && !old.short_lines_checked {
+            state.clock.version_10_after = state.clock.last_seq;
+        }
+        if new.incoming_needs_consent && !old.incoming_needs_consent {
+            state.mark_older_preorders();
+        }
+        Ok(Success::applied(Outcome::ModelVersion(to)))
+    }
+}

@@ -1,0 +1,31 @@
+//! Enrols a device. The enrolment is stored as a key whose secret is a one-time code, and which authenticates nobody.
+
+use crate::commands::{Context, Decision, Handler, Step};
+use crate::{Actor, Inventory, Properties, Roles, SecretHash, StoreId, Target};
+
+pub struct Enrol<'a> {
+    pub name: &'a Actor,
+    pub code: SecretHash,
+    pub store: &'a StoreId,
+    pub roles: Roles,
+}
+
+impl<'a> Handler<'a> for Enrol<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::administrative(Target::ApiKey(self.name)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.store.as_str());
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        state.check_no_look_alike(self.store)?;
+        state.replace_enrolment(
+            self.name,
+            self.code.of_enrolment(),
+            self.roles,
+            Some(std::slice::from_ref(self.store)),
+        )
+    }
+}

@@ -1,0 +1,171 @@
+//! Cancels an unpaid order, or open units of a committed one.
+
+use crate::admission::work::{COMPARISON, LISTED};
+use crate::commands::refunds::charge_back::new_chargebacks;
+use crate::commands::{
+    Conditions, Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, SentHash, Step,
+    Success, Work, content_hash, retry_if,
+};
+use crate::tables::{Order, OrderSlot};
+use crate::version::Rules;
+use crate::{
+    Amount, Inventory, Line, OrderId, OrderPart, OrderStatus, PaymentId, Properties, Reason, RefundId, Role,
+    ScopeCheck, Target,
+};
+
+#[derive(Clone, Copy)]
+pub struct Cancel<'a> {
+    pub order: OrderId,
+    /// The id of the refund, which makes retries idempotent. Without it, one is derived.
+    pub refund: Option<&'a RefundId>,
+    /// The units to cancel. `None` means all open units.
+    pub lines: Option<&'a [Line]>,
+    pub amount: Option<Amount>,
+    /// Whether nothing is owed, as after a chargeback.
+    pub no_refund: bool,
+    /// Whether the refund waits for a person if its lines would have to be priced.
+    pub hold_refund: bool,
+    /// The payments that the buyer's bank has taken back. Only the others are refunded.
+    pub charged_back: &'a [PaymentId],
+    pub conditions: Conditions,
+    pub reason: Option<&'a Reason>,
+    /// The id of the request's idempotency key, from which a derived refund id derives too.
+    pub key: Option<u128>,
+    pub sent_hash: SentHash,
+}
+
+impl<'a> Handler<'a> for Cancel<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            lines: self.lines,
+            idempotent: self.refund.is_some() || self.lines.is_none(),
+            ..Properties::new(Role::Sell, Target::Order(self.order))
+        }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        self.refund.map(RefundId::as_str).into_iter().for_each(visit);
+    }
+
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        // An amount draws on the whole order's payment, so stating one needs all of its stores.
+        if self.amount.is_some() {
+            check.target(&self.properties())
+        } else {
+            check.open_units(self.order, self.lines)
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        let searching = self.charged_back.len() as u64 * (LISTED + scale.size.history * COMPARISON);
+        let withdrawing = if self.charged_back.is_empty() { 0 } else { scale.withdrawing(self.order) };
+        Work { unrefusable: withdrawing, ..scale.ending_units().plus(searching) }
+    }
+
+    fn is_recorded_in(&self, order: &Order) -> bool {
+        let Some(id) = self.refund else { return order.ended_at.is_some() };
+        order.refund(id).is_some() || order.progress().cancellations.iter().any(|known| known.id == *id)
+    }
+
+    fn sorted_hash(&self) -> Option<u64> {
+        Some(self.hash(LineOrder::Sorted))
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        let has_new_chargebacks = !new_chargebacks(order, self.charged_back)?.is_empty();
+        match self.earlier_cancellation(state, ix)? {
+            // The first request may have made these payments due for a refund, and a success would deny that.
+            Some(_) if has_new_chargebacks => Err(order.conflict()),
+            retry => Ok(retry),
+        }
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let (request, conditions) = (*self, self.conditions);
+        let ix = cx.order(self.order)?;
+        let by = cx.by.with_note(self.reason, None);
+        if !state.rules().held_refunds {
+            return state.cancel_before_holds(step, by, ix, request, conditions);
+        }
+        let plan = state.plan_cancellation(ix, request, conditions, |order, units| {
+            state.plan_refunded(order, request, units)
+        })?;
+        state.record_chargebacks(ix, &plan.charged_back);
+        state.price_substitutes(ix, &plan.effect);
+        state.apply_cancellation(step, by, ix, request, plan.effect);
+        for payment in &plan.charged_back {
+            state.withdraw_refunds(step, by, ix, payment);
+        }
+        Ok(Success::applied(ix))
+    }
+}
+
+impl Cancel<'_> {
+    /// Finds the earlier cancellation with the request's refund id, or else the one that has ended the order.
+    fn earlier_cancellation(&self, state: &Inventory, ix: OrderSlot) -> Retry {
+        let order = state.orders.get(ix);
+        if let Some(id) = self.refund {
+            let part = OrderPart::Refund(id.clone());
+            if order.refund(id).is_some() && !self.no_refund {
+                return state.retry_of_part(ix, part, self);
+            } else if order.part(&part).is_some() {
+                return state.retry_of_part(ix, part, &Unrefunded(*self));
+            }
+        }
+        if self.lines.is_some() || order.ended_at.is_none() {
+            return Ok(None);
+        }
+        let refunded = order.refunds().iter().find(|known| known.seq.0 == order.status_seq);
+        let unrefunded = order.progress().cancellations.iter().find(|known| known.seq.0 == order.status_seq);
+        // A success tells the caller that the refund which it names is on its way, or that none is owed if it has waived that.
+        let is_reached = match (self.unpaid_hash(state.rules()), order.status) {
+            (Some(hash), _) => {
+                let is_same = refunded.is_some_and(|known| known.content == state.content(self))
+                    || unrefunded
+                        .is_some_and(|known| known.content == Unrefunded(*self).hash(LineOrder::Sorted));
+                (is_same && self.refund.is_none())
+                    || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(hash))
+            }
+            _ if self.no_refund && refunded.is_some() => false,
+            (_, OrderStatus::Expired) => !state.rules().expired_orders_cancel,
+            (_, status) => status == OrderStatus::Cancelled || refunded.is_some() || unrefunded.is_some(),
+        };
+        retry_if(is_reached, ix, order.status_seq)
+    }
+
+    /// The hash for the cancellation of an unpaid order, if the request names a refund.
+    pub fn unpaid_hash(&self, rules: Rules) -> Option<u64> {
+        let names_refund = self.refund.is_some() || self.amount.is_some();
+        (rules.named_refunds_checked && names_refund).then(|| content_hash(&(self.refund, self.amount)))
+    }
+
+    /// The hash with the `merged` lines, which does not depend on how the request spells them.
+    pub fn merged_hash(&self, merged: &[Line]) -> u64 {
+        Cancel { lines: self.lines.map(|_| merged), ..*self }.hash(LineOrder::Sorted)
+    }
+}
+
+impl Content for Cancel<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.sent_hash
+    }
+
+    fn hash(&self, order: LineOrder) -> u64 {
+        content_hash(&(self.lines.map(|lines| order.of(lines)), self.amount))
+    }
+}
+
+/// A cancellation of committed units for which nothing is owed. It has a hash of its own.
+pub struct Unrefunded<'a>(pub Cancel<'a>);
+
+impl Content for Unrefunded<'_> {
+    fn sent_hash(&self) -> SentHash {
+        self.0.sent_hash.map(|sent| content_hash(&(sent, self.0.no_refund)))
+    }
+
+    fn hash(&self, _: LineOrder) -> u64 {
+        content_hash(&(self.0.hash(LineOrder::Sorted), self.0.no_refund))
+    }
+}

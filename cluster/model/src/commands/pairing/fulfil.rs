@@ -1,0 +1,169 @@
+//! Records that committed units of an order have left their stores.
+
+use super::file::{DocumentSlot, OpenFile};
+use crate::commands::booking::lines::merge_lines;
+use crate::commands::booking::units::{line_of, row_of};
+use crate::commands::orders::fulfillment::FulfilRequest;
+use crate::commands::{
+    Conditions, Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, Sequel, Step, Success,
+    Work,
+};
+use crate::tables::reports::{Act, FiledReport};
+use crate::tables::{Order, OrderSlot};
+use crate::{
+    Inventory, Line, MovementKind, OrderId, OrderPart, Properties, Refusal, Reporter, Role, ScopeCheck,
+    StoreId, Target,
+};
+
+pub struct Fulfil<'a> {
+    pub order: OrderId,
+    pub request: FulfilRequest<'a>,
+    pub conditions: Conditions,
+}
+
+impl<'a> Handler<'a> for Fulfil<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            lines: self.request.lines,
+            other_role: Some(Role::Stock),
+            for_floor: true,
+            idempotent: true,
+            sequel: Sequel::Reconciled,
+            ..Properties::new(Role::Sell, Target::Order(self.order))
+        }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.request.id.as_str());
+    }
+
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        check.open_units(self.order, self.request.lines)
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.ending_units()
+    }
+
+    fn is_recorded_in(&self, order: &Order) -> bool {
+        order.fulfillments().iter().any(|known| known.id == *self.request.id)
+    }
+
+    fn sorted_hash(&self) -> Option<u64> {
+        Some(self.request.hash(LineOrder::Sorted))
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        state.retry_of_part(
+            cx.order(self.order)?,
+            OrderPart::Fulfillment(self.request.id.clone()),
+            &self.request,
+        )
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { request, mut conditions, .. } = *self;
+        let ix = cx.order(self.order)?;
+        if !state.rules().filed_reports {
+            return state.fulfil(step, cx.by, ix, request, conditions);
+        }
+        let order = state.orders.get(ix);
+        if order.awaits_fulfillment() && !order.is_cleared_to_leave() && !request.taking.timing.is_fact() {
+            return Err(order.conflict());
+        }
+        let first = step.records.len();
+        let (mut file, mut report) =
+            state.begin_request(DocumentSlot::Order(ix), Act::HandOver, cx.by, request.taking.timing);
+        report.part = Some((OrderPart::Fulfillment(request.id.clone()), state.content(&request)));
+        report.is_whole = request.lines.is_none();
+        if report.is_stated
+            && conditions.open_qty.is_some()
+            && conditions.open_qty == Some(state.untold_on_rows(ix, &file, &report, request.lines))
+        {
+            conditions.open_qty = None;
+        }
+        let scope = cx.by.is_scoped.then(|| step.scope_of(cx.by.actor));
+        let needs_tally = state.plan_fulfillment(ix, &mut file, &mut report, request.lines, scope)?
+            && state.check_conditions(conditions, state.hold_of(ix), request.lines).is_ok();
+        if needs_tally {
+            state.check_goods(&report.goods, MovementKind::Sold)?;
+            state.tally_order_request(step, ix, &mut file, report, None);
+        } else {
+            state.fulfil(step, cx.by, ix, request, conditions)?;
+            state.file_booked_request(step, first, &mut file, report);
+            state.reconcile_if_shared(step, &mut file);
+        }
+        Ok(Success { last: state.close_file(step, file), ..Success::applied(ix) })
+    }
+}
+
+impl Inventory {
+    /// The units on the rows of `lines`, or on all rows, that the report's sender has not told of.
+    fn untold_on_rows(
+        &self,
+        ix: OrderSlot,
+        file: &OpenFile,
+        report: &FiledReport,
+        lines: Option<&[Line]>,
+    ) -> u64 {
+        let open = self.order_units(ix, |line| line.reserved);
+        let named = lines.map(|lines| self.units_in(lines));
+        let others = file.reported_by_others(report.reporter, Act::HandOver);
+        let on_rows = open
+            .iter()
+            .chain(others.iter())
+            .filter(|(row, _)| named.as_ref().is_none_or(|named| named.of(row) > 0));
+        on_rows.fold(0, |sum, (_, qty)| sum.saturating_add(qty))
+    }
+
+    /// Sets the goods of a fulfillment. Returns false if they are simply open units, or if the order must refuse them.
+    fn plan_fulfillment(
+        &self,
+        ix: OrderSlot,
+        file: &mut OpenFile,
+        report: &mut FiledReport,
+        lines: Option<&[Line]>,
+        scope: Option<&[StoreId]>,
+    ) -> Result<bool, Refusal> {
+        let order = self.orders.get(ix);
+        let is_report = report.is_stated || report.is_dated;
+        if !is_report || !self.is_committed(ix) {
+            self.check_awaits_fulfillment(ix)?;
+        }
+        lines.map(merge_lines).transpose()?;
+        let open = self.order_units(ix, |line| line.reserved);
+        report.goods = lines.map_or_else(|| open.lines(), |lines| self.current_lines(lines));
+        let is_open =
+            order.awaits_fulfillment() && report.goods.iter().all(|it| it.qty.get() <= open.of(&row_of(it)));
+        let is_first = file.content.reports.is_empty() && report.reporter != Reporter::Till;
+        if (is_open && is_first) || !(is_open || is_report) || !self.has_room(file, report.goods.len()) {
+            return Ok(false);
+        }
+        // The scope check covers only open units.
+        let is_in_scope = |store: &StoreId| scope.is_none_or(|stores| stores.contains(store));
+        let mut ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
+        // Goods that left before a cancellation are gone all the same.
+        if report.is_dated && (lines.is_some() || !ordered.iter().any(|(row, _)| is_in_scope(&row.store))) {
+            ordered = self.order_units(ix, |line| line.granted);
+        }
+        if lines.is_some() && (report.is_dated || order.awaits_fulfillment()) {
+            for (row, qty) in self.units_in(&order.tagged.rare.moved_out).iter() {
+                ordered.add(row, qty);
+            }
+        }
+        let mut untold = ordered.less(&file.reported_by(report.reporter, Act::HandOver));
+        if !report.is_stated {
+            untold = untold.less(&self.unfiled_hand_overs(ix, file));
+        }
+        if is_open && self.added_units(file, report) == self.by_item(&self.units_in(&report.goods)) {
+            return Ok(false);
+        }
+        let limit_of = |line: &Line| untold.of(&row_of(line)).max(open.of(&row_of(line)));
+        if lines.is_none() {
+            let mut rows = if is_open { open.lines() } else { untold.lines() };
+            rows.retain(|line| is_in_scope(&line.store));
+            report.goods = rows.iter().filter_map(|line| line_of(&row_of(line), limit_of(line))).collect();
+        }
+        Ok(!report.goods.is_empty() && report.goods.iter().all(|line| line.qty.get() <= limit_of(line)))
+    }
+}

@@ -1,0 +1,70 @@
+//! Decides that a refund which is held or due is not owed.
+
+use super::held::check_undecided;
+use super::sharing::{is_given_back, requested_refund};
+use crate::commands::{
+    Attribution, Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work,
+    retry_if,
+};
+use crate::tables::orders::held::RefundHold;
+use crate::types::orders::held::REFUND_DISMISSED;
+use crate::{Inventory, OrderId, Owed, Properties, Reason, Role, ScopeCheck, Target};
+
+pub struct DismissRefund<'a> {
+    pub order: OrderId,
+    pub owed: &'a Owed,
+}
+
+impl<'a> Handler<'a> for DismissRefund<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::new(Role::Sell, Target::Order(self.order)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.owed.as_str());
+    }
+
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        check.all_money(self.order)
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(4 * RESERVATION)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        retry_if(state.orders.get(ix).hold_of(self.owed) == Some(RefundHold::Dismissed), ix, 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let ix = cx.order(self.order)?;
+        let owed = self.owed;
+        let order = state.orders.get(ix);
+        let is_due =
+            order.is_unpaid(owed) && !order.is_suspended(owed) && !order.tagged.withdrawn.contains(owed);
+        if !(is_due && state.rules().refunds_follow_provider) {
+            check_undecided(order, owed)?;
+        }
+        // The end of the order gave back only what this refund had left.
+        let earlier = requested_refund(order, owed)
+            .filter(|it| is_due && order.is_undone() && it.seq.0 < order.status_seq);
+        let freed = earlier.map(|it| (it.payment.clone(), it.amount, is_given_back(order, &it.payment)));
+        let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
+        state.set_hold(ix, owed, Some(RefundHold::Dismissed));
+        if state.rules().refunds_explained {
+            let reason = Reason::new(REFUND_DISMISSED).ok();
+            let by = Attribution { reason: reason.as_ref(), ..cx.by };
+            state.announce_withdrawn(step, by, ix, owed);
+        } else {
+            state.raise_version(ix);
+        }
+        match freed {
+            Some((payment, amount @ Some(_), true)) => state.give_back(step, cx.by, ix, payment, amount),
+            Some(_) => state.notify_of_shortfall(step, ix),
+            None if has_shrunk_others => state.notify_of_shortfall(step, ix),
+            None => {}
+        }
+        Ok(Success::applied(ix))
+    }
+}

@@ -1,0 +1,89 @@
+//! Records that the provider has failed to pay a refund, which is therefore due again.
+
+use super::mark_paid::payment_of_sent;
+use super::records::MAX_REFUNDS;
+use crate::commands::{Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
+use crate::tables::OrderSlot;
+use crate::tables::orders::attempts::RefundAttempt;
+use crate::tables::orders::held::RefundHold;
+use crate::{
+    Inventory, OrderEventKind, OrderId, Owed, PaymentState, Properties, RefundId, Refusal, Role, Target,
+};
+
+pub struct MarkRefundFailed<'a> {
+    pub order: OrderId,
+    pub owed: Owed,
+    /// The key under which the provider was asked to pay, if the request names one.
+    pub key: Option<&'a RefundId>,
+}
+
+impl<'a> Handler<'a> for MarkRefundFailed<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::new(Role::Sell, Target::Order(self.order)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.owed.as_str());
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        Work { movements: 0, ..scale.once() }
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        let owed = &self.owed;
+        if order.payment_of(owed).is_none() {
+            return Ok(None);
+        }
+        let is_reached = matches!(owed, Owed::Payment(id) if order.is_revoked(id))
+            || order.failed_attempt(owed, self.key)?.map_or(order.is_superseded(owed), |it| it.has_ended);
+        retry_if(is_reached, ix, 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { ref owed, key, .. } = *self;
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        payment_of_sent(order, owed)?;
+        if let Some(attempt) = order.failed_attempt(owed, key)? {
+            // The refund has a new key already.
+            state.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
+        } else if order.tagged.rare.attempts.len() >= MAX_REFUNDS {
+            return Err(Refusal::OrderHistoryFull);
+        } else {
+            state.owe_again(step, cx.by, ix, owed);
+        }
+        Ok(Success::applied(ix))
+    }
+}
+
+impl Inventory {
+    /// Gives a refund that has not reached the buyer a new key, and makes it due unless its payment has gone since.
+    pub(crate) fn owe_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+        let (order, now) = (self.orders.get(ix), self.clock.now);
+        let Some(payment) = order.payment_of(owed).map(|payment| payment.id.clone()) else { return };
+        self.renew_refund_key(ix, owed, order.amount_of(owed), true);
+        self.change_order(ix, |order| {
+            match owed {
+                Owed::Payment(id) => {
+                    order.payment_mut(id).into_iter().for_each(|it| it.state = PaymentState::RefundDue);
+                }
+                Owed::Refund(id) => order.refund_mut(id).into_iter().for_each(|it| it.refunded_seq = None),
+            }
+            if order.is_revoked(&payment) {
+                order.set_hold(owed, Some(RefundHold::Revoked));
+            } else if order.progress().charged_back.contains(&payment)
+                && !order.tagged.withdrawn.contains(owed)
+            {
+                order.tagged.withdrawn.push(owed.clone());
+            }
+            order.renew_retention(now);
+        });
+        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundFailed);
+        if self.orders.get(ix).is_payable(owed) && !self.hold_if_goods_left(step, ix, owed) {
+            self.announce_due(step, by, ix, owed);
+        }
+    }
+}

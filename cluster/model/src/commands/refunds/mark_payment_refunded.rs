@@ -1,0 +1,60 @@
+//! Records that the provider has paid back a whole payment, which had bought nothing.
+
+use super::mark_paid::payment_of_sent;
+use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
+use crate::tables::orders::attempts::RefundAttempt;
+use crate::{
+    Inventory, OrderEventKind, OrderId, Owed, Payment, PaymentId, PaymentState, Properties, RefundId, Role,
+    Target,
+};
+
+pub struct MarkPaymentRefunded<'a> {
+    pub order: OrderId,
+    pub payment: &'a PaymentId,
+    /// The key under which the provider was asked to pay, if the request names one.
+    pub key: Option<&'a RefundId>,
+}
+
+impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::new(Role::Sell, Target::Order(self.order)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.payment.as_str());
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        Work { movements: 0, ..scale.once() }
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        let id = self.payment;
+        let Some(known) = order.payment(id) else { return Ok(None) };
+        let is_reached = order.is_revoked(id)
+            || order.attempt_under(&Owed::Payment(id.clone()), self.key)?.is_some_and(|it| it.has_ended)
+            || (known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none());
+        retry_if(is_reached, ix, known.seq)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { payment: id, key, .. } = *self;
+        let ix = cx.order(self.order)?;
+        let (order, owed) = (state.orders.get(ix), Owed::Payment(id.clone()));
+        let payment = payment_of_sent(order, &owed)?;
+        order.attempt_under(&owed, key)?;
+        // The payment was split meanwhile, so what the provider has paid for it is its rest.
+        if let Some((attempt, rest)) = order.split_payment(id) {
+            let success = state.mark_refund_paid(step, cx.by, ix, &rest, None, None)?;
+            state.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
+            return Ok(success);
+        }
+        let (refunded, now) = (Payment { state: PaymentState::Refunded, ..payment.clone() }, state.clock.now);
+        state.record_payment(step, cx.by, ix, refunded, OrderEventKind::Refunded);
+        state.note_if_withdrawn(step, ix, &owed);
+        state.change_order(ix, |order| order.renew_retention(now));
+        Ok(Success::applied(ix))
+    }
+}

@@ -1,0 +1,99 @@
+//! Makes a held refund due.
+
+use super::held::{AMOUNT_NEEDED, check_undecided};
+use super::records::{NewRefund, unused_refund_id};
+use super::sharing::share_amount;
+use crate::commands::{
+    Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work, retry_if,
+};
+use crate::tables::Order;
+use crate::tables::orders::held::{RefundHold, release_hash};
+use crate::{
+    Amount, Inventory, OrderId, Owed, PaymentState, Properties, Refund, Refusal, Role, ScopeCheck, Target,
+};
+
+pub struct ReleaseRefund<'a> {
+    pub order: OrderId,
+    pub owed: &'a Owed,
+    /// If set, refunds of this amount take its place. The order's payments share it.
+    pub amount: Option<Amount>,
+}
+
+impl<'a> Handler<'a> for ReleaseRefund<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties { idempotent: true, ..Properties::new(Role::Sell, Target::Order(self.order)) }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        visit(self.owed.as_str());
+    }
+
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        check.all_money(self.order)
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(4 * RESERVATION)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.order(self.order)?;
+        let order = state.orders.get(ix);
+        retry_if(order.hold_of(self.owed) == Some(after_release(order, self.owed, self.amount)), ix, 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { owed, amount, .. } = *self;
+        let ix = cx.order(self.order)?;
+        let known = state.orders.get(ix);
+        check_undecided(known, owed)?;
+        let hold = after_release(known, owed, amount);
+        let RefundHold::Replaced(Some(amount)) = hold else {
+            // Other refunds may have used the money of a dismissed one.
+            if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (known.hold_of(owed), owed)
+                && let Some(Refund { amount: Some(amount), payment, .. }) = known.refund(id)
+            {
+                share_amount(known, *amount, Some(payment))?;
+            }
+            let is_unpriced = known.hold_of(owed) == Some(AMOUNT_NEEDED);
+            let may_fall_short = is_unpriced && known.accounts().len() > 1;
+            state.set_hold(ix, owed, Some(hold));
+            state.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
+            state.announce_due(step, cx.by, ix, owed);
+            if may_fall_short {
+                state.notify_of_cap(step, ix);
+            }
+            return Ok(Success::applied(ix));
+        };
+        if amount.minor_units() == 0 {
+            return Err(Refusal::QuantityOutOfRange { row: None });
+        }
+        let mut order = known.clone();
+        order.set_hold(owed, Some(hold));
+        let only = if let Owed::Payment(payment) = owed { Some(payment) } else { None };
+        if let Some(payment) = only {
+            // Accepting any other payment would mean that it has bought the order.
+            if !order.progress().deposits.contains(payment) {
+                return Err(order.conflict());
+            }
+            for known in order.payments.iter_mut().filter(|known| known.payment.id == *payment) {
+                known.payment.state = PaymentState::Accepted;
+            }
+        }
+        let shares = share_amount(&order, amount, only)?;
+        let content = release_hash(owed, amount);
+        let id = unused_refund_id(&order, content);
+        state.change_order(ix, |known| *known = order);
+        state.record_refunds(step, cx.by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+        Ok(Success::applied(ix))
+    }
+}
+
+/// The state of a refund after its release with `amount`.
+pub fn after_release(order: &Order, owed: &Owed, amount: Option<Amount>) -> RefundHold {
+    if amount.is_none() || amount == order.amount_of(owed) {
+        RefundHold::Released
+    } else {
+        RefundHold::Replaced(amount)
+    }
+}

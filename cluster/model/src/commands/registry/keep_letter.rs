@@ -1,0 +1,46 @@
+//! Stores a dead letter.
+
+use crate::commands::booking::letters::NewLetter;
+use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work, retry_if};
+use crate::tables::IndexKey;
+use crate::{Direction, Effect, Inventory, LetterStatus, Outcome, Properties, Refusal, Role, Target};
+
+pub struct KeepLetter<'a> {
+    pub letter: NewLetter<'a>,
+}
+
+impl<'a> Handler<'a> for KeepLetter<'a> {
+    fn properties(&self) -> Properties<'a> {
+        // A store's agent keeps the events that the cluster refuses, as the sync service does for its callers.
+        let is_from_store = self.letter.direction == Direction::FromStore;
+        Properties {
+            other_role: is_from_store.then_some(Role::Stock),
+            effect: Effect::Creates,
+            idempotent: !self.letter.id.uuid().is_nil(),
+            for_floor: is_from_store,
+            ..Properties::new(Role::Admin, Target::Store(self.letter.store))
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::letter_work(scale, self.letter.id, self.letter.body.as_bytes().len())
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
+        let NewLetter { id, store, direction, body, .. } = self.letter;
+        let Ok(ix) = state.known_letter(id) else {
+            // The conflict was over before its notice arrived.
+            let is_over = state.recent.events_under(IndexKey::notice(id)).any(|(_, event)| event.is_settled);
+            return retry_if(is_over, Outcome::DeadLetter(id), 0);
+        };
+        let known = state.letters.get(ix);
+        if (&known.store, known.direction, &known.body) != (store, direction, body) {
+            return Err(Refusal::DeadLetterExists { letter: id });
+        }
+        retry_if(known.status == LetterStatus::Dead, Outcome::DeadLetter(id), 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        state.keep_letter(&self.letter)
+    }
+}

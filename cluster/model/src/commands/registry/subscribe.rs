@@ -1,0 +1,80 @@
+//! Creates a webhook subscription, or rotates its secret.
+
+use crate::commands::{Context, Decision, Handler, RESERVATION, Retry, Scale, Step, Success, Work, retry_if};
+use crate::tables::registry::{LIVE_SECRETS, RegistryRecord, Subscription};
+use crate::{
+    Description, Effect, Inventory, Outcome, Properties, Refusal, Role, Secret, Signals, StoreId,
+    SubscriptionId, Target, WebhookUrl,
+};
+
+pub struct Subscribe<'a> {
+    pub id: SubscriptionId,
+    pub store: &'a StoreId,
+    pub url: &'a WebhookUrl,
+    pub secret: &'a Secret,
+    pub description: &'a Option<Description>,
+    pub signals: Signals,
+    pub order_events: bool,
+}
+
+impl<'a> Handler<'a> for Subscribe<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            effect: Effect::Creates,
+            idempotent: !self.id.uuid().is_nil(),
+            ..Properties::new(Role::Admin, Target::Store(self.store))
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(2 * RESERVATION)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
+        let Some(ix) = state.subscriptions.find(self.id.uuid()) else { return Ok(None) };
+        let known = state.subscriptions.get(ix);
+        if (&known.store, &known.url, &known.description, known.signals, known.order_events)
+            != (self.store, self.url, self.description, self.signals, self.order_events)
+        {
+            return Err(Refusal::SubscriptionExists { subscription: self.id });
+        }
+        retry_if(known.secrets.contains(self.secret), Outcome::Subscribed(self.id), 0)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        let Self { id, store, url, secret, description, signals, order_events } = *self;
+        if let Some(ix) = state.subscriptions.find(id.uuid()) {
+            state.change_subscription(ix, |known| {
+                known.secrets.insert(0, secret.clone());
+                known.secrets.truncate(LIVE_SECRETS);
+            });
+            return Ok(Success::applied(Outcome::Subscribed(id)));
+        }
+        let limit = state.config.max_subscriptions;
+        if state.subscriptions.len() >= limit {
+            return Err(Refusal::SubscriptionsFull { limit });
+        }
+        let subscription = Subscription {
+            id,
+            store: store.clone(),
+            url: url.clone(),
+            secrets: vec![secret.clone()],
+            description: description.clone(),
+            signals,
+            order_events,
+            number: state.next_number(),
+        };
+        state.sums.registry = state.sums.registry.wrapping_add(subscription.digest());
+        state.subscriptions.insert(subscription);
+        Ok(Success::applied(Outcome::Subscribed(id)))
+    }
+}
+
+impl Inventory {
+    fn change_subscription(&mut self, ix: u32, change: impl FnOnce(&mut Subscription)) {
+        let before = self.subscriptions.get(ix).digest();
+        change(self.subscriptions.get_mut(ix));
+        let after = self.subscriptions.get(ix).digest();
+        self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
+    }
+}

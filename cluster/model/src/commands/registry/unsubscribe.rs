@@ -1,0 +1,30 @@
+//! Deletes a webhook subscription.
+
+use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
+use crate::tables::registry::RegistryRecord;
+use crate::{Inventory, Outcome, Properties, Refusal, Role, SubscriptionId, Target};
+
+pub struct Unsubscribe {
+    pub subscription: SubscriptionId,
+}
+
+impl<'a> Handler<'a> for Unsubscribe {
+    fn properties(&self) -> Properties<'a> {
+        Properties::new(Role::Admin, Target::Subscription(self.subscription))
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(2 * RESERVATION)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        let subscription = self.subscription;
+        let ix = state
+            .subscriptions
+            .find(subscription.uuid())
+            .ok_or(Refusal::UnknownSubscription { subscription })?;
+        let removed = state.subscriptions.remove(ix);
+        state.sums.registry = state.sums.registry.wrapping_sub(removed.digest());
+        Ok(Success::applied(Outcome::Unsubscribed(removed.id)))
+    }
+}

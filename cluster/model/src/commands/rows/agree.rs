@@ -1,0 +1,136 @@
+//! Records the book entries of an import that agree with the balances, and forgets old ones. Neither writes to the ledger.
+//!
+//! `booking::agreed_counts` gives an entry its movement when a late fact needs it.
+
+use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
+use crate::tables::RowSlot;
+use crate::tables::agreements::{Agreement, AgreementPlace, AgreementTerms};
+use crate::{
+    AGREEMENT_RETENTION_MS, AgreedRows, Inventory, MAX_AGREEMENT_ROWS, MAX_STORE_AGREEMENTS, Properties,
+    Role, Seq, Target, UtcMillis,
+};
+
+/// Records those of the rows that still agree. The caller learns which from the state, and counts the others.
+pub struct Agree<'a> {
+    pub rows: &'a AgreedRows,
+}
+
+impl<'a> Handler<'a> for Agree<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            idempotent: true,
+            batchable: false,
+            ..Properties::new(Role::Stock, Target::Store(&self.rows.store))
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        // It may also have to forget as many rows of an old agreement.
+        scale.once().plus((self.rows.slot_gaps.len() + MAX_AGREEMENT_ROWS) as u64 * RESERVATION)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
+        let request = self.rows;
+        let done = Ok(Success::applied(OutcomeRef::Ticked));
+        let is_past = request.occurred_at <= state.clock.utc().0;
+        let Some(store) = state.stores.find(request.store.as_str()).filter(|_| is_past) else { return done };
+        state.forget_old_agreement(store);
+        let known = state.find_agreement(store, request);
+        let agreeing =
+            request.slots().map(RowSlot::from).filter(|&ix| state.still_agrees(ix, store, request, known));
+        let ordinals = Vec::from_iter(agreeing.map(|ix| state.rows.ordinal(ix)));
+        let is_full = known.is_none() && state.agreements.of_store(store).len() >= MAX_STORE_AGREEMENTS;
+        if ordinals.is_empty() || is_full {
+            return done;
+        }
+        let place = known.unwrap_or_else(|| {
+            let terms = AgreementTerms {
+                occurred_at: request.occurred_at,
+                through: request.read_at,
+                recorded_at: state.clock.now,
+                actor: cx.by.actor.cloned(),
+                withdrawn_rows: 0,
+            };
+            let agreement = Agreement::new(request.store.clone(), request.run, terms);
+            state.agreements.add(&mut state.sums.keys, store, agreement)
+        });
+        debug_assert!(
+            state.agreements.of_store(store).is_sorted_by_key(|it| it.terms.occurred_at),
+            "a store's agreements are in the order of their times"
+        );
+        state.agreements.set_rows(&mut state.sums.keys, place, &ordinals, true);
+        done
+    }
+}
+
+impl Inventory {
+    fn find_agreement(&self, store: u32, request: &AgreedRows) -> Option<AgreementPlace> {
+        let mut all = self.agreements.of_store(store).iter();
+        let position =
+            all.position(|it| (it.run, it.terms.occurred_at) == (request.run, request.occurred_at))?;
+        Some(AgreementPlace { store, position })
+    }
+
+    /// Whether the row has not moved since the look-up, and the entry would be its latest count.
+    fn still_agrees(
+        &self,
+        ix: RowSlot,
+        store: u32,
+        request: &AgreedRows,
+        known: Option<AgreementPlace>,
+    ) -> bool {
+        if u64::from(u32::from(ix)) >= self.rows.slot_count() {
+            return false;
+        }
+        let row = self.rows.get(ix);
+        if row.store != store || row.removed || Seq(row.last_seq) > request.read_at {
+            return false;
+        }
+        let booked = self.timeline.of_row(ix).latest_count;
+        let follows = |newest: AgreementPlace| match known {
+            Some(known) => newest.position <= known.position,
+            None => self.agreements.get(newest).terms.occurred_at <= request.occurred_at,
+        };
+        booked.is_none_or(|count| count.utc(self.clock.utc()) < request.occurred_at)
+            && self.agreements_of_row(ix).next_back().is_none_or(follows)
+    }
+
+    /// Works towards forgetting the store's oldest agreement if that is past its retention, or if the store has no room for another.
+    fn forget_old_agreement(&mut self, store: u32) {
+        let all = self.agreements.of_store(store);
+        let retention_ms = AGREEMENT_RETENTION_MS.max(self.config.event_window_ms);
+        let is_old = all.first().is_some_and(|it| self.is_past_window(it.terms.recorded_at, retention_ms));
+        if is_old || all.len() >= MAX_STORE_AGREEMENTS {
+            self.forget_agreement(AgreementPlace { store, position: 0 }, MAX_AGREEMENT_ROWS);
+        }
+    }
+
+    /// Forgets the agreements that are dated after `time`, so that their rows' counts can be moved like any other.
+    #[cold]
+    pub(super) fn forget_agreements_after(&mut self, time: UtcMillis) {
+        for store in (0..).take(self.stores.len()) {
+            let position = self.agreements.of_store(store).partition_point(|it| it.terms.occurred_at <= time);
+            while position < self.agreements.of_store(store).len() {
+                self.forget_agreement(AgreementPlace { store, position }, usize::MAX);
+            }
+        }
+    }
+
+    /// Moves up to `limit` entries that are their rows' latest counts into the timeline, and removes the agreement if those were all.
+    fn forget_agreement(&mut self, place: AgreementPlace, limit: usize) {
+        let (agreement, roster) = (self.agreements.get(place), self.rows.roster(place.store));
+        let later = &self.agreements.of_store(place.store)[place.position + 1..];
+        let is_latest =
+            |&ordinal: &usize| roster.get(ordinal).is_some_and(|&ix| self.latest_agreement(ix).is_some());
+        let ordinals = Vec::from_iter(agreement.ordinals_without(later).filter(is_latest).take(limit));
+        let time = agreement.count_time();
+        for &ordinal in &ordinals {
+            self.replace_latest_count(self.rows.roster(place.store)[ordinal], time);
+        }
+        if ordinals.len() < limit {
+            self.agreements.remove(&mut self.sums.keys, place);
+        } else {
+            self.agreements.set_rows(&mut self.sums.keys, place, &ordinals, false);
+        }
+    }
+}

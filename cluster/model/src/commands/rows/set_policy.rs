@@ -1,0 +1,70 @@
+//! Changes a row's safety stock, backorder limit and signals.
+
+use crate::commands::{Context, Decision, Handler, RowName, Step, Success};
+use crate::{
+    Cause, Inventory, MAX_TOTAL, MovementKind, Policy, Properties, Refusal, Role, RunChange, SignalBasis,
+    Target,
+};
+
+/// A field that is `None` stays unchanged.
+pub struct SetPolicy<'a> {
+    pub row: RowName<'a>,
+    pub safety_stock: Option<u64>,
+    pub planned_safety_stock: Option<u64>,
+    pub ranking_buffer: Option<u64>,
+    pub backorder_limit: Option<u64>,
+    /// `Some(None)` removes the level.
+    pub low_stock_at: Option<Option<u64>>,
+    pub signal_basis: Option<SignalBasis>,
+    pub expected_version: Option<u64>,
+}
+
+impl<'a> Handler<'a> for SetPolicy<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties::new(Role::Stock, Target::Row(self.row.store, self.row.item))
+    }
+
+    fn begin_change(&self, state: &Inventory) -> Option<RunChange> {
+        Some(state.begin_change(Some(self.row.store), self.row.item))
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        state.check_store(self.row.store, Some(self.row.item))?;
+        let ix = state.known_row(self.row)?;
+        let Self { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = *self;
+        state.check_version(ix.slot(), expected_version)?;
+        let old = state.rows.get(ix.slot()).policy();
+        let old_buffer = state.extras.get(ix.slot()).planned_buffer;
+        // A safety stock that is set directly is the minimum for every later plan.
+        let minimum = safety_stock.unwrap_or(old.safety_stock.saturating_sub(old_buffer));
+        let planned = self.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
+        let buffer = planned.saturating_sub(minimum);
+        let policy = Policy {
+            safety_stock: minimum + buffer,
+            backorder_limit: backorder_limit.unwrap_or(old.backorder_limit),
+        };
+        let old_level = state.extras.get(ix.slot()).low_stock_at;
+        let level = low_stock_at.unwrap_or(old_level);
+        let old_ranking = state.extras.get(ix.slot()).ranking_buffer;
+        let ranking = self.ranking_buffer.unwrap_or(old_ranking);
+        if !policy.is_possible() || level > Some(MAX_TOTAL) || ranking > MAX_TOTAL {
+            return Err(Refusal::QuantityOutOfRange { row: Some(state.row_key(ix.slot())) });
+        }
+        let old_basis = state.extras.get(ix.slot()).signal_basis;
+        let basis = self.signal_basis.unwrap_or(old_basis);
+        if (policy, level, basis, buffer, ranking) != (old, old_level, old_basis, old_buffer, old_ranking) {
+            state.book_with(
+                step,
+                cx.by,
+                ix,
+                (MovementKind::Policy, 0, Cause::Policy(policy)),
+                |row, extra| {
+                    row.set_policy(policy);
+                    (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
+                    extra.ranking_buffer = ranking;
+                },
+            );
+        }
+        Ok(Success::applied(ix.slot()))
+    }
+}

@@ -1,0 +1,161 @@
+//! Books the counts of a stocktake, in as many commands as the leader needs.
+//!
+//! Each item's result is stored by the command that books its count. Any leader can therefore resume the posting, and a command that is
+//! proposed twice books nothing twice.
+
+use crate::commands::booking::book::out_of_range;
+use crate::commands::rows::facts::Placement;
+use crate::commands::{Attribution, Context, Decision, Handler, RowName, Scale, Step, Work};
+use crate::state::PlannedCount;
+use crate::tables::signed;
+use crate::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
+use crate::types::stores::fact::FactRef;
+use crate::{
+    CountLookup, CountResult, CountTime, FactKind, Inventory, ItemId, MAX_STOCKTAKE_ITEMS, MAX_TOTAL,
+    Properties, Reason, ReasonCode, Reference, Refusal, RowHistory, RunId, StocktakeId, StocktakeRefusal,
+    StocktakeStatus, Target, Uncounted,
+};
+
+pub struct BookCounts<'a> {
+    pub id: StocktakeId,
+    /// An item whose look-up is stale gets no result, so the leader looks it up again.
+    pub counts: &'a [(ItemId, CountLookup)],
+}
+
+impl<'a> Handler<'a> for BookCounts<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties::administrative(Target::Stocktake(self.id))
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        self.counts.iter().for_each(|(item, _)| visit(item.as_str()));
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, (1 + self.counts.len()).min(MAX_STOCKTAKE_ITEMS))
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, _: &Context<'_>) -> Decision {
+        let counts = self.counts;
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+        let mut header = state.known_stocktake(id)?.header.clone();
+        if header.status != StocktakeStatus::Posting {
+            return Err(StocktakeRefusal::Closed(header.status));
+        }
+        let (reason, reference) = (Reason::new("stocktake").ok(), Reference::new(id.to_string()).ok());
+        let by = Attribution {
+            actor: header.posted_by.as_ref(),
+            code: Some(ReasonCode::Stocktake),
+            reason: reason.as_ref(),
+            reference: reference.as_ref(),
+            ..Attribution::default()
+        };
+        let first = step.records.len();
+        for (item, lookup) in counts {
+            let stocktake = state.known_stocktake(id)?;
+            if !state.is_part_of_posting(stocktake, item) || stocktake.current_result(item).is_some() {
+                continue;
+            }
+            let (name, planned) =
+                (RowName { store: &header.store, item }, PlannedCount::of(stocktake, item, state.rules()));
+            let (late, earlier) = (stocktake.late().get(item).copied(), stocktake.result(item));
+            // A late tally may have dated the count anew since the look-up.
+            if late.is_some()
+                && matches!(lookup, CountLookup::Past(past) if past.time != CountTime::Stated(planned.occurred.at))
+            {
+                continue;
+            }
+            let mut result = match state.book_planned(step, by, name, planned, lookup) {
+                Ok(result) => result,
+                Err(Refusal::StaleLookup) => continue,
+                Err(_) => CountResult::Failed,
+            };
+            if let Some(late) = late {
+                let settled = LateItem { stage: LateStage::Settled, ..late };
+                state.stocktakes.put(id, StocktakeRecord::Late(item.clone(), settled));
+            }
+            if let Some(CountResult::Booked { variance: first, .. }) = earlier {
+                header.booked_items -= 1;
+                // The line shows what the stocktake has done in all.
+                if let CountResult::Booked { expected, variance, .. } = &mut result {
+                    (*expected, *variance) = (expected.saturating_sub(first), variance.saturating_add(first));
+                }
+            }
+            header.failed_items -= u64::from(earlier == Some(CountResult::Failed));
+            header.booked_items += u64::from(matches!(result, CountResult::Booked { .. }));
+            header.failed_items += u64::from(result == CountResult::Failed);
+            state.stocktakes.put(id, StocktakeRecord::Result(item.clone(), result));
+        }
+        state.put_header(header);
+        state.add_to_run(
+            step,
+            first,
+            state.rules().linked_movements.then(|| RunId::from_uuid(id.uuid())),
+            false,
+        );
+        Ok(true)
+})
+    }
+}
+
+impl Inventory {
+    /// Whether a supervisor has asked for the item's count to be booked.
+    pub(super) fn is_part_of_posting(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
+        let zeroes = stocktake.header.uncounted == Some(Uncounted::Zero);
+        stocktake.late_stage(item) != LateStage::Held
+            && (stocktake.is_counted(item) || (zeroes && self.has_line(stocktake, item)))
+    }
+
+    fn book_planned(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        name: RowName<'_>,
+        planned: PlannedCount,
+        lookup: &CountLookup,
+    ) -> Result<CountResult, Refusal> {
+        let CountLookup::Past(past) = lookup else { return Ok(CountResult::Failed) };
+        // The item may have become a kit since it was tallied, or have been merged while it was held.
+        if self.catalog.components(name.item).is_some()
+            || self.stocked_as(name.store, name.item) != *name.item
+        {
+            return Ok(CountResult::Failed);
+        }
+        let ix = self.row_or_create(step, by, name);
+        let as_of_seq = planned.occurred.seq;
+        let count_of = |counted| FactRef {
+            store: name.store,
+            item: name.item,
+            kind: FactKind::Count { counted, as_of_seq },
+            occurred_at: Some(planned.occurred.at),
+            event: None,
+            reason: by.reason,
+            reference: by.reference,
+            lookup: Some(lookup),
+        };
+        let Placement::Latest { changed_after, .. } = self.place_count(ix.slot(), past)? else {
+            if self.rules().superseded_tallies_rechecked && past.history != RowHistory::Skipped {
+                return Err(Refusal::StaleLookup);
+            }
+            // It changes nothing now, and takes effect if the later count is withdrawn.
+            if self.rules().superseded_tallies_recorded {
+                let counted = planned.tallied.unwrap_or(0);
+                self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;
+            }
+            return Ok(CountResult::Superseded);
+        };
+        let changed_after =
+            i64::try_from(changed_after).ok().filter(|units| units.unsigned_abs() <= MAX_TOTAL);
+        let changed_after = changed_after.ok_or_else(|| out_of_range(name.key()))?;
+        let counted = planned.counted(changed_after);
+        let expected = self.rows.get(ix.slot()).on_hand() - changed_after;
+        self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;
+        debug_assert_eq!(
+            self.rows.get(ix.slot()).on_hand(),
+            signed(counted) + changed_after,
+            "on hand is the count plus the later changes"
+        );
+        Ok(CountResult::Booked { seq: self.clock.last_seq, expected, variance: signed(counted) - expected })
+    }
+}

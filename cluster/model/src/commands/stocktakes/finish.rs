@@ -1,0 +1,36 @@
+//! Ends the posting of a stocktake. It has no effect while an item lacks its result. Only the leader proposes it.
+
+use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::{Inventory, Properties, StocktakeId, StocktakeRefusal, StocktakeStatus, Target, Uncounted};
+
+pub struct FinishPosting {
+    pub id: StocktakeId,
+}
+
+impl<'a> Handler<'a> for FinishPosting {
+    fn properties(&self) -> Properties<'a> {
+        Properties::administrative(Target::Stocktake(self.id))
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, 1)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+            let stocktake = state.known_stocktake(id)?;
+            let header = stocktake.header.clone();
+            if header.status != StocktakeStatus::Posting {
+                return Err(StocktakeRefusal::Closed(header.status));
+            }
+            if !stocktake.are_tallies_posted()
+                || (header.uncounted == Some(Uncounted::Zero) && !state.are_uncounted_rows_posted(stocktake))
+            {
+                return Ok(false);
+            }
+            state.end_stocktake(header, StocktakeStatus::Posted);
+            Ok(true)
+        })
+    }
+}

@@ -1,0 +1,41 @@
+//! Closes a stocktake to tallies. The leader then books its counts.
+
+use super::check_open;
+use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work};
+use crate::{Inventory, Properties, Role, StocktakeId, StocktakeStatus, StocktakeView, Target, Uncounted};
+
+pub struct PostStocktake {
+    pub id: StocktakeId,
+    pub uncounted: Uncounted,
+    pub if_version: Option<u64>,
+}
+
+impl<'a> Handler<'a> for PostStocktake {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            batchable: false,
+            idempotent: true,
+            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, 1)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
+        state.retry_on_stocktake(self.id, |header| header.uncounted == Some(self.uncounted))
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
+        state.check_stocktake_version(self.id, self.if_version)?;
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+            let header = state.known_stocktake(id)?.header.clone();
+            check_open(&header)?;
+            let (status, posted_by) = (StocktakeStatus::Posting, cx.by.actor.cloned());
+            state.put_header(StocktakeView { status, uncounted: Some(self.uncounted), posted_by, ..header });
+            Ok(true)
+        })
+    }
+}

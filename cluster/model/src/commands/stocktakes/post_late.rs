@@ -1,0 +1,56 @@
+//! Releases the items that late tallies have held back from a posted stocktake. The leader then books their counts.
+
+use super::tally_as_fact::NOTICE;
+use crate::commands::booking::notices::Notice;
+use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::tables::stocktakes::{LateItem, LateStage, StocktakeRecord};
+use crate::{
+    Inventory, MAX_LATE_ITEMS, Properties, Role, StocktakeId, StocktakeRefusal, StocktakeStatus,
+    StocktakeView, Target, notice_id,
+};
+
+pub struct PostLateTallies {
+    pub id: StocktakeId,
+    pub if_version: Option<u64>,
+}
+
+impl<'a> Handler<'a> for PostLateTallies {
+    fn properties(&self) -> Properties<'a> {
+        Properties { batchable: false, ..Properties::new(Role::Stock, Target::Stocktake(self.id)) }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, MAX_LATE_ITEMS)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        // Without held items it changes nothing, as on a retry.
+        state.check_stocktake_version(
+            self.id,
+            self.if_version.filter(|_| state.held_stocktake_items(self.id) > 0),
+        )?;
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+            let stocktake = state.known_stocktake(id)?;
+            let header = stocktake.header.clone();
+            if matches!(header.status, StocktakeStatus::Open | StocktakeStatus::Cancelled) {
+                return Err(StocktakeRefusal::Closed(header.status));
+            }
+            let held = stocktake.late().iter().filter(|(_, late)| late.stage == LateStage::Held);
+            let released: Vec<_> = held
+                .map(|(item, late)| {
+                    StocktakeRecord::Late(item.clone(), LateItem { stage: LateStage::Due, ..*late })
+                })
+                .collect();
+            if released.is_empty() {
+                return Ok(false);
+            }
+            for record in released {
+                state.stocktakes.put(id, record);
+            }
+            state.resume_posting(StocktakeView { posted_by: cx.by.actor.cloned(), ..header });
+            step.notices.push(Notice::Close(notice_id(NOTICE, &id.to_string())));
+            Ok(true)
+        })
+    }
+}

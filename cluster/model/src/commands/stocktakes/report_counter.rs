@@ -1,0 +1,51 @@
+//! Records how far a counter is. It has no effect once the stocktake is no longer open.
+
+use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::tables::stocktakes::StocktakeRecord;
+use crate::{
+    Counter, CounterReport, Effect, Inventory, MAX_COUNTERS, Properties, Role, StocktakeId, StocktakeLimit,
+    StocktakeRefusal, StocktakeStatus, Target,
+};
+
+pub struct ReportCounter<'a> {
+    pub id: StocktakeId,
+    pub report: &'a CounterReport,
+}
+
+impl<'a> Handler<'a> for ReportCounter<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            batchable: false,
+            effect: Effect::Grows,
+            for_floor: true,
+            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
+        }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, 1)
+    }
+
+    fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
+        let report = self.report;
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+            let stocktake = state.known_stocktake(id)?;
+            let old = stocktake.counters().get(&report.id);
+            if stocktake.header.status != StocktakeStatus::Open
+                || old.is_some_and(|old| old.report == *report)
+            {
+                return Ok(false);
+            }
+            let added = usize::from(old.is_none());
+            if stocktake.counters().len() + added > MAX_COUNTERS {
+                return Err(StocktakeRefusal::Limit(StocktakeLimit::Counters));
+            }
+            state.make_space(added)?;
+            let counter =
+                Counter { report: report.clone(), by: cx.by.actor.cloned(), at: state.clock.utc().0 };
+            state.stocktakes.put(id, StocktakeRecord::Counter(counter));
+            Ok(true)
+        })
+    }
+}

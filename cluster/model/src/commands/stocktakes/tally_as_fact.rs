@@ -1,0 +1,142 @@
+//! Tallies that arrive after their stocktake was posted or cancelled, as from a phone that was offline.
+//!
+//! They are stored, and raise a notice. Units that add to a posted count are booked by posting that item again. Any other change is
+//! held for a supervisor, because staff could otherwise empty a store through a stocktake that has been reviewed already.
+
+use std::collections::BTreeSet;
+
+use super::tally::check_limits;
+use crate::commands::booking::notices::{Notice, notice_cause};
+use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::state::PlannedCount;
+use crate::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
+use crate::wire::key::reversal_id;
+use crate::{
+    CountResult, Effect, Inventory, ItemId, MAX_LATE_ITEMS, MAX_TALLIES_PER_COMMAND, Moment, Properties,
+    Reason, Role, StocktakeId, StocktakeLimit, StocktakeRefusal, StocktakeStatus, StocktakeView,
+    TallyRequest, Target, notice_id,
+};
+
+pub const NOTICE: &str = "late_tally";
+
+/// An item's count before late tallies change it.
+struct EarlierCount {
+    /// Its units, if a supervisor has posted it and it has not been undone.
+    posted_units: Option<u64>,
+    /// When it occurred, if it is in the ledger.
+    booked: Option<Moment>,
+}
+
+pub struct AddTalliesAsFacts<'a> {
+    pub id: StocktakeId,
+    pub tallies: &'a [TallyRequest],
+}
+
+impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
+    fn properties(&self) -> Properties<'a> {
+        Properties {
+            batchable: false,
+            effect: Effect::Grows,
+            for_floor: true,
+            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
+        }
+    }
+
+    fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
+        super::visit_tallies(self.tallies, visit);
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        super::stocktake_work(scale, self.id, 6 * self.tallies.len().min(MAX_TALLIES_PER_COMMAND))
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let requests = self.tallies;
+        let id = self.id;
+        state.change_stocktake(id, |state| {
+            let stocktake = state.known_stocktake(id)?;
+            let status = stocktake.header.status;
+            if status == StocktakeStatus::Open {
+                return state.add_tallies(cx.by, id, requests);
+            }
+            let changes = state.changed_tallies(cx.by, id, requests)?;
+            if changes.is_empty() {
+                return Ok(false);
+            }
+            let mut items = BTreeSet::new();
+            for (tally_id, (item, tally)) in changes.iter().filter(|_| status != StocktakeStatus::Cancelled) {
+                items.extend(
+                    stocktake.tally(tally_id).filter(|(_, old)| !old.withdrawn).map(|(item, _)| item),
+                );
+                items.extend((!tally.withdrawn).then(|| item.clone()));
+            }
+            let new_items = items.iter().filter(|item| !stocktake.late().contains_key(*item)).count();
+            if stocktake.late().len() + new_items > MAX_LATE_ITEMS {
+                return Err(StocktakeRefusal::Limit(StocktakeLimit::LateItems));
+            }
+            // Making space could remove the lines of this very stocktake.
+            let added = check_limits(stocktake, &changes)? + new_items;
+            if state.stocktakes.line_records() + added > state.caps().stocktake_records {
+                return Err(StocktakeRefusal::Limit(StocktakeLimit::Records));
+            }
+            let earlier: Vec<_> =
+                items.iter().map(|item| state.earlier_count(step, stocktake, item)).collect();
+            state.store_tallies(id, changes)?;
+            let mut is_any_due = false;
+            for (item, earlier) in items.into_iter().zip(earlier) {
+                let stage = match PlannedCount::of(state.known_stocktake(id)?, &item, state.rules()).tallied {
+                    None => LateStage::Settled,
+                    Some(units) if earlier.posted_units.is_some_and(|posted| units > posted) => {
+                        LateStage::Due
+                    }
+                    Some(_) => LateStage::Held,
+                };
+                is_any_due |= stage == LateStage::Due;
+                state
+                    .stocktakes
+                    .put(id, StocktakeRecord::Late(item, LateItem { stage, earlier_count: earlier.booked }));
+            }
+            let stocktake = state.known_stocktake(id)?;
+            step.notices.push(notice(stocktake));
+            if is_any_due {
+                state.resume_posting(stocktake.header.clone());
+            }
+            Ok(true)
+        })
+    }
+}
+
+impl Inventory {
+    fn earlier_count(&self, step: &Step, stocktake: &Stocktake, item: &ItemId) -> EarlierCount {
+        let planned = PlannedCount::of(stocktake, item, self.rules());
+        let earlier = stocktake.late().get(item).and_then(|late| late.earlier_count);
+        let (stands, booked) = match stocktake.current_result(item) {
+            Some(CountResult::Booked { seq, .. }) => {
+                (self.known_event(step, reversal_id(seq)).is_none(), Some(planned.occurred))
+            }
+            Some(CountResult::Superseded | CountResult::Failed) => (false, earlier),
+            None => (true, earlier),
+        };
+        let is_posted = stands && self.is_part_of_posting(stocktake, item);
+        EarlierCount { posted_units: is_posted.then_some(planned.tallied.unwrap_or(0)), booked }
+    }
+
+    pub(super) fn resume_posting(&mut self, header: StocktakeView) {
+        self.put_header(StocktakeView { status: StocktakeStatus::Posting, ended_at: None, ..header });
+    }
+}
+
+/// A stocktake has one notice, whose reason follows its latest tallies.
+fn notice(stocktake: &Stocktake) -> Notice {
+    let StocktakeView { id, status, store, .. } = &stocktake.header;
+    let text = if *status == StocktakeStatus::Cancelled {
+        "cancelled; they are listed there, and change no stock".to_owned()
+    } else {
+        let (late, held) = (stocktake.late().len(), stocktake.held_items());
+        format!("posted; review it (items affected: {late}, waiting to be posted: {held})")
+    };
+    let reason = Reason::new(format!("{NOTICE}: tallies arrived after stocktake {id} was {text}"));
+    let reason = reason.expect("the text is short and printable");
+    let body = format!(r#"{{"notice":"{NOTICE}","stocktakeId":"{id}"}}"#);
+    Notice::raise(notice_id(NOTICE, &id.to_string()), store.clone(), notice_cause(NOTICE), reason, body)
+}

@@ -1,0 +1,59 @@
+//! Changes how many units a supplier delivers. What a store has sent is a movement of goods, and is reversed instead.
+
+use super::transit::conflict;
+use crate::commands::{
+    Conditions, Context, Decision, Handler, RESERVATION, Retry, Scale, Step, Work, retry_if,
+};
+use crate::tables::signed;
+use crate::{Inventory, MovementKind, Properties, Role, Target, TransferId, TransferStatus, UtcMillis};
+
+pub struct AmendDelivery {
+    pub transfer: TransferId,
+    /// The new total, which includes the units that have arrived.
+    pub qty: u64,
+    /// The new expected time, if that changes too.
+    pub expected_at: Option<Option<UtcMillis>>,
+    pub conditions: Conditions,
+}
+
+impl<'a> Handler<'a> for AmendDelivery {
+    fn properties(&self) -> Properties<'a> {
+        Properties::new(Role::Stock, Target::Transfer(self.transfer))
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(2 * RESERVATION)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.transfer(self.transfer)?;
+        let known = state.transfers.get(ix);
+        let is_reached = known.qty - known.excess() == self.qty
+            && self.expected_at.is_none_or(|time| time == known.expected_at());
+        retry_if(is_reached, ix, known.last_seq)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let Self { qty, expected_at, conditions, .. } = *self;
+        let ix = cx.transfer(self.transfer)?;
+        let transfer = state.transfers.get(ix);
+        let total = qty + transfer.excess();
+        // A receipt may have overtaken the amendment, and ended the delivery.
+        let is_overtaken = transfer.received == transfer.qty && state.live_row(transfer.to).is_some();
+        if !transfer.is_delivery()
+            || (transfer.status != TransferStatus::Shipped && !is_overtaken)
+            || total < transfer.qty - transfer.in_transit()
+        {
+            return Err(conflict(transfer));
+        }
+        conditions.check_open_qty(transfer.in_transit())?;
+        state.check_overflow(transfer.to, 0, total)?;
+        let (change, expected_at) =
+            (signed(total) - signed(transfer.qty), expected_at.unwrap_or(transfer.expected_at()));
+        state.book_transfer(step, cx.by, transfer.id, transfer.to, MovementKind::Expected, change);
+        Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+            (transfer.qty, transfer.status, transfer.ended_at) = (total, TransferStatus::Shipped, None);
+            transfer.detail.get_or_insert_default().expected_at = expected_at;
+        }))
+    }
+}

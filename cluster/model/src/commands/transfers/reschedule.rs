@@ -1,0 +1,47 @@
+//! Changes when an open transfer or delivery is expected. Its movement tells the feed, and changes no balance.
+
+use super::transit::conflict;
+use crate::commands::{Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Work, retry_if};
+use crate::tables::Transfer;
+use crate::{
+    Inventory, MovementKind, Properties, Role, ScopeCheck, Target, TransferId, TransferStatus, UtcMillis,
+};
+
+pub struct Reschedule {
+    pub transfer: TransferId,
+    pub expected_at: Option<UtcMillis>,
+}
+
+impl<'a> Handler<'a> for Reschedule {
+    fn properties(&self) -> Properties<'a> {
+        Properties { follows_shipment: true, ..Properties::new(Role::Stock, Target::Transfer(self.transfer)) }
+    }
+
+    fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
+        // Either end may learn of a delay.
+        if check.has_source(self.transfer) { Ok(()) } else { check.destination(self.transfer) }
+    }
+
+    fn work(&self, scale: &Scale<'_>) -> Work {
+        scale.once().plus(2 * RESERVATION)
+    }
+
+    fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
+        let ix = cx.transfer(self.transfer)?;
+        let known = state.transfers.get(ix);
+        retry_if(known.expected_at() == self.expected_at, ix, known.last_seq)
+    }
+
+    fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
+        let ix = cx.transfer(self.transfer)?;
+        state.check_is_shipped(ix)?;
+        let transfer @ &Transfer { id, .. } = state.transfers.get(ix);
+        if transfer.status != TransferStatus::Shipped {
+            return Err(conflict(transfer));
+        }
+        state.book_transfer(step, cx.by, id, transfer.to, MovementKind::Expected, 0);
+        Ok(state.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
+            transfer.detail.get_or_insert_default().expected_at = self.expected_at;
+        }))
+    }
+}
