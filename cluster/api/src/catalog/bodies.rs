@@ -18,28 +18,22 @@ open_requests! {
     CatalogEntry {
         ;
         /// The name that people know the item by.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// The item's barcodes, of up to 128 bytes each. A code belongs to one item.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
-        codes: Vec<ItemCode>,
+        codes?: Vec<ItemCode>,
         /// The contents of a kit. A kit has no rows, and cannot be a component.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
-        components: Vec<Component>,
+        components?: Vec<Component>,
         /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        correction: bool,
+        correction?: bool,
         /// False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        tracked: Option<bool>,
+        tracked?: Option<bool>,
         /// How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         unit: Option<Option<Unit>>,
         /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        keep_quantities: bool,
+        keep_quantities?: bool,
         /// The group of goods, such as `Dairy`. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         category: Option<Option<Reference>>,
@@ -72,8 +66,7 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(skip))]
         launch: Option<Launch>,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// Accepted and ignored, so that a caller can put back an entry as it read it.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -88,8 +81,7 @@ open_requests! {
         rules: Vec<ScaleLabel>,
         ;
         /// If set, the request is refused with `version_conflict` unless the rules have this `version`, or with 0 there are none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// Accepted and ignored, so that a caller can put back the rules as it read them.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -101,11 +93,9 @@ open_requests! {
     CatalogDeletion {
         ;
         /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        correction: bool,
+        correction?: bool,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// A barcode of an item.
@@ -114,8 +104,7 @@ open_requests! {
         code: Code,
         ;
         /// The number of units that one scan stands for, such as 12 for a case. The default is 1.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<Quantity>,
+        qty?: Option<Quantity>,
     }
 
     /// A part of a kit.
@@ -143,42 +132,30 @@ open_responses! {
         #[serde(default = "is_tracked_by_default", skip_serializing_if = "Clone::clone")]
         tracked: bool,
         /// How files, tills and pages state the item's quantities, if not as whole pieces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unit: Option<Unit>,
+        unit?: Option<Unit>,
         /// If the id is an alias, the item into which it was merged.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        merged_into: Option<ItemId>,
+        merged_into?: Option<ItemId>,
         /// The group of goods that it belongs to.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        category: Option<Reference>,
+        category?: Option<Reference>,
         /// Who supplies it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        supplier: Option<Reference>,
+        supplier?: Option<Reference>,
         /// Pairs such as size and colour.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        attributes: Option<Metadata>,
+        attributes?: Option<Metadata>,
         /// The current cost. A role without costs and a store's copy do not get it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cost: Option<ItemCost>,
+        cost?: Option<ItemCost>,
         /// Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        cost_history: Vec<DatedCost>,
+        cost_history?: Vec<DatedCost>,
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        stop_sale: Option<StopSale>,
+        stop_sale?: Option<StopSale>,
         /// Present while the item has a launch of its own.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        launch: Option<Launch>,
+        launch?: Option<Launch>,
         /// The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
         /// True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        uncataloged: bool,
+        uncataloged?: bool,
         /// In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
         /// make. Untracked and merged items have none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        on_hand: Option<i64>,
+        on_hand?: Option<i64>,
     }
 
     /// The rules by which the cluster reads the labels of its stores' scales.
@@ -186,8 +163,7 @@ open_responses! {
         /// One rule for each prefix.
         rules: Vec<ScaleLabel>,
         /// A number that changes with the rules, for `ifVersion`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
     }
 
     /// A barcode of an item in the catalog.
@@ -213,14 +189,11 @@ open_responses! {
         /// The value of `after` for the next page, or null on the last page.
         next: Option<u64>,
         /// If an item was found by `code`, the number of its units that one scan of that code stands for.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        code_qty: Option<Quantity>,
+        code_qty?: Option<Quantity>,
         /// True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        weight_required: bool,
+        weight_required?: bool,
         /// With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        rowless_digest: Option<String>,
+        rowless_digest?: Option<String>,
     }
 
     /// The categories of the catalog.

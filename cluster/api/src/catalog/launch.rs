@@ -14,11 +14,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "start")]
         starts_at: Option<Timestamp>,
         /// The most units that one owner may hold and have bought, in all stores and kits. If absent, there is no limit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit_per_owner: Option<Quantity>,
+        limit_per_owner?: Option<Quantity>,
         /// If set, the request is refused with `version_conflict` unless the launch has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// Accepted and ignored, so that a caller can put back the terms as it read them.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -31,14 +29,11 @@ open_responses! {
     /// The terms of an item's launch.
     Launch {
         /// When the sale starts, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        starts_at: Option<String>,
+        starts_at?: Option<String>,
         /// The most units that one owner may hold and have bought.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit_per_owner: Option<u64>,
+        limit_per_owner?: Option<u64>,
         /// A number that changes with the terms, for `ifVersion`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
     }
 
     /// An item's launch, and what owners have of it.
@@ -46,18 +41,15 @@ open_responses! {
         /// The item, or the one that it was merged into.
         item_id: ItemId,
         /// The terms. Absent if the item has no launch.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        launch: Option<Launch>,
+        launch?: Option<Launch>,
         /// False while `startsAt` is in the future.
         started: bool,
         /// The number of owners that have counted units.
         owners: u64,
         /// The counted units of the `owner` that the request names.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner_qty: Option<u64>,
+        owner_qty?: Option<u64>,
         /// The units that this owner may still add. Absent if there is no limit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        remaining: Option<u64>,
+        remaining?: Option<u64>,
     }
 
     /// An item that cannot be reserved yet.

@@ -11,11 +11,9 @@ open_requests! {
         into: ItemId,
         ;
         /// Whether to add the balances, or keep the target's. Required if any store has rows of both items.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        balances: Option<MergeBalances>,
+        balances?: Option<MergeBalances>,
         /// If set, the request is refused with `version_conflict` unless the merged item's entry has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

@@ -23,28 +23,23 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
         codes: Option<Vec<ItemCode>>,
         /// Barcodes to add to the others. One that the item has already keeps its `qty` unless that is stated.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
-        add_codes: Vec<ItemCode>,
+        add_codes?: Vec<ItemCode>,
         /// Barcodes to remove, if the item has them, before any are added.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        remove_codes: Vec<Code>,
+        remove_codes?: Vec<Code>,
         /// All of the contents of a kit, in place of those that it has.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "list")]
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
         components: Option<Vec<Component>>,
         /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        correction: bool,
+        correction?: bool,
         /// False for a bag, a fee or a gift card, whose events move nothing. A new item is tracked.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        tracked: Option<bool>,
+        tracked?: Option<bool>,
         /// How files, tills and pages state the item's quantities.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         unit: Option<Option<Unit>>,
         /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        keep_quantities: bool,
+        keep_quantities?: bool,
         /// The group of goods, such as `Dairy`.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         category: Option<Option<Reference>>,
@@ -62,8 +57,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "cost_from")]
         cost_from: Option<Timestamp>,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

@@ -14,11 +14,9 @@ open_requests! {
         reason: Reason,
         ;
         /// The import that this request belongs to. Its undo resumes the sale.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<RunId>,
+        run_id?: Option<RunId>,
         /// If set, the request is refused with `version_conflict` unless the stop-sale has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 
@@ -30,11 +28,9 @@ open_responses! {
         /// When the sale was stopped, in RFC 3339.
         since: String,
         /// Who stopped it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        by: Option<Actor>,
+        by?: Option<Actor>,
         /// A number that changes with the stop-sale, for `ifVersion`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
     }
 
     /// What is off sale whatever its stock.
@@ -46,26 +42,21 @@ open_responses! {
         /// The caller's stores that are paused or closed now, ordered by id.
         stores: Vec<StoreEntry>,
         /// The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        upcoming: Vec<UpcomingItem>,
+        upcoming?: Vec<UpcomingItem>,
     }
 
     /// Units of an item that a buyer is waiting for or has got.
     ItemOrder {
         /// The order. Absent for a hold that was confirmed without one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_id: Option<String>,
+        order_id?: Option<String>,
         /// The hold of the units.
         hold_id: String,
         /// The order's status now. Absent if the order is no longer retained.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        status: Option<String>,
+        status?: Option<String>,
         /// The order's reference.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<String>,
+        reference?: Option<String>,
         /// The owner of the hold.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner: Option<String>,
+        owner?: Option<String>,
         /// The store that supplies the units.
         store_id: String,
         /// The item as the order names it. For a kit, it is one of the components.
@@ -73,11 +64,9 @@ open_responses! {
         /// The units that are open, or that have left.
         qty: u64,
         /// The part of the units that have left which has come back. Absent if none has.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        returned: Option<u64>,
+        returned?: Option<u64>,
         /// When units last left, in RFC 3339. Absent for open ones.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        shipped_at: Option<String>,
+        shipped_at?: Option<String>,
     }
 
     /// One page of an item's orders.
@@ -87,8 +76,7 @@ open_responses! {
         /// The value of `after` for the next page, or null on the last page.
         next: Option<u64>,
         /// For shipped orders, the time of the oldest ledger record, if older ones are trimmed. Earlier orders are then missing.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ledger_starts_at: Option<String>,
+        ledger_starts_at?: Option<String>,
     }
 }
 

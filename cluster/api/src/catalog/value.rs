@@ -26,8 +26,7 @@ open_responses! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::utc"))]
         from: String,
         /// The cost. Absent if it was removed at that time.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cost: Option<ItemCost>,
+        cost?: Option<ItemCost>,
     }
 
     /// A value at cost.
@@ -41,8 +40,7 @@ open_responses! {
     /// The total quantity of the items that share a unit.
     UnitTotal {
         /// The unit. Absent for whole pieces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unit: Option<Unit>,
+        unit?: Option<Unit>,
         /// The quantity as it is stocked: 1500 for 1.5 kg with three decimals.
         qty: i64,
     }

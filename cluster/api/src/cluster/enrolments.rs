@@ -17,8 +17,7 @@ open_requests! {
         store_id: StoreId,
         ;
         /// The device's role: `floor`, which is the default, `stock`, `till` or `browse`. A store's agent needs `stock`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        role: Option<RoleName>,
+        role?: Option<RoleName>,
     }
 }
 
@@ -48,8 +47,7 @@ open_responses! {
         /// Its store.
         store_id: StoreId,
         /// Its role if that is `browse`, `till` or `floor`. Absent for `stock`.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        limited_roles: Vec<RoleName>,
+        limited_roles?: Vec<RoleName>,
     }
 }
 

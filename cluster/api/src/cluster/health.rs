@@ -51,8 +51,7 @@ open_responses! {
         /// The nodes whose findings are included.
         nodes: Vec<CheckedNode>,
         /// The open dead letters. Absent if no node with a quorum has reported them.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        dead_letters: Option<DeadLetterCounts>,
+        dead_letters?: Option<DeadLetterCounts>,
     }
 }
 

@@ -22,16 +22,13 @@ open_requests! {
         roles: Vec<RoleName>,
         ;
         /// Further roles, such as `browse`, `till` or `floor`.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        limited_roles: Vec<RoleName>,
+        limited_roles?: Vec<RoleName>,
         /// The stores that the key is restricted to. If absent, it has access to all stores.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        stores: Option<Vec<StoreId>>,
+        stores?: Option<Vec<StoreId>>,
         /// The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
         /// the node generates a secret and returns it once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(extend("pattern" = "^[0-9a-fA-F]{64}$")))]
-        secret_hash: Option<String>,
+        secret_hash?: Option<String>,
     }
 }
 
@@ -44,18 +41,15 @@ open_responses! {
         /// The roles among `read`, `sell`, `stock` and `admin`.
         roles: Vec<Role>,
         /// The roles among `browse`, `till` and `floor`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        limited_roles: Vec<RoleName>,
+        limited_roles?: Vec<RoleName>,
         /// The stores that the key is restricted to, or null for all stores.
         stores: Option<Vec<StoreId>>,
         /// The creation time in RFC 3339.
         at: String,
         /// The key's secrets, oldest first. Absent if it has never been rotated, and so has one that does not expire.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        secrets: Vec<ListedSecret>,
+        secrets?: Vec<ListedSecret>,
         /// When the responding node last accepted any of the key's secrets, in RFC 3339. Absent if it has not since `usesSince`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        last_used_at: Option<String>,
+        last_used_at?: Option<String>,
     }
 
     /// All API keys.
@@ -64,8 +58,7 @@ open_responses! {
         /// The keys, sorted by name.
         keys: Vec<ListedKey>,
         /// When the responding node started to record the use of keys, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        uses_since: Option<String>,
+        uses_since?: Option<String>,
     }
 
     /// The caller's authenticated identity.
@@ -76,13 +69,11 @@ open_responses! {
         /// The roles among `read`, `sell`, `stock` and `admin`.
         roles: Vec<Role>,
         /// The roles among `browse`, `till` and `floor`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        limited_roles: Vec<RoleName>,
+        limited_roles?: Vec<RoleName>,
         /// The stores that the caller is restricted to, or null for all stores.
         stores: Option<Vec<StoreId>>,
         /// Milliseconds until the caller's token or secret expires. Absent for an API key's newest secret, which does not.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expires_in_ms: Option<u64>,
+        expires_in_ms?: Option<u64>,
     }
 }
 

@@ -57,8 +57,7 @@ open_responses! {
         /// Its main changes.
         summary: String,
         /// Every changed result to prepare for, as the changelog lists them. Absent if there is none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        results: Vec<String>,
+        results?: Vec<String>,
     }
 }
 

@@ -25,15 +25,13 @@ closed_requests! {
     /// Transfers leadership to another member.
     TransferLeadership {
         /// The new leader's id. Defaults to the most up-to-date voter that can accept writes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<u64>,
+        to?: Option<u64>,
     }
 
     /// Raises the cluster's model version, which selects the rules that the state machine applies.
     RaiseModelVersion {
         /// The new version. Defaults to the highest that the leader supports.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<u32>,
+        to?: Option<u32>,
     }
 }
 

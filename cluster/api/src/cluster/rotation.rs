@@ -26,21 +26,18 @@ open_requests! {
         ;
         /// The hex-encoded SHA-256 of a secret that the client generated. If absent, the node generates a secret and returns it
         /// once. A request with an idempotency key needs it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(extend("pattern" = "^[0-9a-fA-F]{64}$")))]
-        secret_hash: Option<String>,
+        secret_hash?: Option<String>,
         /// How long the old secrets stay valid, unless they expire sooner. Defaults to a day, and 0 ends them at once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(extend("maximum" = MAX_OVERLAP_SECONDS)))]
-        overlap_seconds: Option<u64>,
+        overlap_seconds?: Option<u64>,
     }
 
     /// Ends old secrets of an API key now.
     SecretExpiry {
         ;
         /// The number of the secret to end. Defaults to all but the newest.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        number: Option<u64>,
+        number?: Option<u64>,
     }
 }
 
@@ -56,8 +53,7 @@ open_responses! {
         /// Whether the secret no longer authenticates.
         expired: bool,
         /// When the responding node last accepted the secret, in RFC 3339. Only the list of keys has it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        last_used_at: Option<String>,
+        last_used_at?: Option<String>,
     }
 }
 

@@ -16,15 +16,12 @@ closed_requests! {
         /// The number of units to reserve.
         qty: Quantity,
         /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
-        ttl_seconds: Option<u64>,
+        ttl_seconds?: Option<u64>,
         /// The hold id. Generated if absent.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// The owner that the stock is reserved for.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner: Option<Owner>,
+        owner?: Option<Owner>,
         /// If stock is insufficient, reserve what is available instead of refusing.
         #[serde(default)]
         allow_partial: bool,
@@ -33,12 +30,10 @@ closed_requests! {
     /// Releases all or part of a hold.
     ReleaseHold {
         /// The lines to release. If absent, everything still reserved is released.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<LineBody>>,
+        lines?: Option<Vec<LineBody>>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
     }
 
     /// Releases a hold's line. The store and item are in the path.
@@ -46,11 +41,9 @@ closed_requests! {
         /// The hold to release.
         hold_id: HoldId,
         /// The quantity to release. If absent, the whole hold is released.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<Quantity>,
+        qty?: Option<Quantity>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
     }
 
     /// Extends a hold's deadline.
@@ -69,35 +62,27 @@ open_requests! {
         qty: Quantity,
         ;
         /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
-        ttl_seconds: Option<u64>,
+        ttl_seconds?: Option<u64>,
         /// With `false`, the hold has no deadline.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expires: Option<bool>,
+        expires?: Option<bool>,
         /// The order service's time to live for a request that states none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(skip))]
-        default_ttl_seconds: Option<u64>,
+        default_ttl_seconds?: Option<u64>,
         /// The hold id. Generated if absent.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// The owner that the stock is reserved for.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner: Option<Owner>,
+        owner?: Option<Owner>,
         /// If stock is insufficient, reserve what is available instead of refusing.
         #[serde(default)]
         allow_partial: bool,
         /// If given, the hold may also take incoming units that are due by this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether to take no stock from a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
         /// Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        force: bool,
+        force?: bool,
     }
 
     /// Reserves stock in a new hold. Each line names a store or a group of stores.
@@ -108,36 +93,27 @@ open_requests! {
         lines: Vec<SourcedLineBody>,
         ;
         /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
-        ttl_seconds: Option<u64>,
+        ttl_seconds?: Option<u64>,
         /// With `false`, the hold has no deadline.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expires: Option<bool>,
+        expires?: Option<bool>,
         /// The order service's time to live for a request that states none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(skip))]
-        default_ttl_seconds: Option<u64>,
+        default_ttl_seconds?: Option<u64>,
         /// The caller's id for the hold, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// The caller's label for the hold's owner, such as a cart id. Use an opaque id, never a name, an e-mail address or a phone
         /// number, because it cannot be erased.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner: Option<Owner>,
+        owner?: Option<Owner>,
         /// Whether to reserve as much of each line as is available, instead of all or nothing.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_partial: bool,
+        allow_partial?: bool,
         /// Whether several stores may share a group line that no single store can supply.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_split: bool,
+        allow_split?: bool,
         /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether to take no stock from a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
     }
 
     /// Replaces what an open hold reserves, all or nothing. Its own units count as available to it.
@@ -146,15 +122,12 @@ open_requests! {
         lines: Vec<SourcedLineBody>,
         ;
         /// Whether several stores may share a group line that no single store can supply.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_split: bool,
+        allow_split?: bool,
         /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether to take no stock from a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
     }
 
     /// Confirms all or part of a hold as sold.
@@ -162,22 +135,18 @@ open_requests! {
     HoldConfirmation {
         ;
         /// The lines to confirm. If absent, everything still reserved is confirmed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<LineBody>>,
+        lines?: Option<Vec<LineBody>>,
         /// If the hold has expired, try to reserve its stock again.
         #[serde(default)]
         reacquire: bool,
         /// When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// Whether the sale may take blocked units.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        force: bool,
+        force?: bool,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
         /// `occurredAt` or `force`, they are always sold.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_short: Option<IfShort>,
+        if_short?: Option<IfShort>,
     }
 
     /// Confirms a hold's line as sold. The store and item are in the path.
@@ -187,21 +156,17 @@ open_requests! {
         hold_id: HoldId,
         ;
         /// The quantity to confirm. If absent, the whole hold is confirmed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<Quantity>,
+        qty?: Option<Quantity>,
         /// If the hold has expired, try to reserve its stock again.
         #[serde(default)]
         reacquire: bool,
         /// When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// Whether the sale may take blocked units.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        force: bool,
+        force?: bool,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` sells them. With
         /// `occurredAt` or `force`, they are always sold.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_short: Option<IfShort>,
+        if_short?: Option<IfShort>,
     }
 
     /// Takes units off sale until they are released or written off. It is never refused for lack of stock.
@@ -213,36 +178,28 @@ open_requests! {
         reason: Reason,
         ;
         /// The caller's id for the block, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// The business document behind the block, such as a recall notice.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
     }
 
     /// Releases or writes off blocked units.
     EndBlock {
         ;
         /// The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<LineBody>>,
+        lines?: Option<Vec<LineBody>>,
         /// A free-text reason. Without it, a write-off repeats the reason of the block.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// The business document behind the change.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// Whether written-off units went back to their supplier, which is no loss. A release ignores it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        to_supplier: bool,
+        to_supplier?: bool,
         /// When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
         /// ignores it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_open_qty: Option<u64>,
+        if_open_qty?: Option<u64>,
     }
 }
 

@@ -28,26 +28,20 @@ open_responses! {
         /// The quantity freed when the hold expired.
         expired: u64,
         /// For a block, the quantity that was written off.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        written_off: Option<u64>,
+        written_off?: Option<u64>,
         /// For an order, the part of `confirmed` that has come back. Absent if none has.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        returned: Option<u64>,
+        returned?: Option<u64>,
         /// For an order, the part of `reserved` for which there are no goods yet. Absent if there are goods for all of it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        backordered: Option<u64>,
+        backordered?: Option<u64>,
         /// When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expected_at: Option<String>,
+        expected_at?: Option<String>,
         /// For an order, the part of `reserved` that is set aside. Absent if none is.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        picked: Option<u64>,
+        picked?: Option<u64>,
         /// For an order, the units whose hand-over `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
         #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
         reported: ReportedTotals,
         /// For an order, the units whose sale is stopped. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        stopped: Option<StoppedUnits>,
+        stopped?: Option<StoppedUnits>,
     }
 
     /// The units of an order's line that a stop-sale affects. A stopped kit affects only its share of a component's line.
@@ -75,16 +69,13 @@ open_responses! {
         /// The owner that the stock is reserved for.
         owner: Option<String>,
         /// The order that the hold belongs to. Such a hold can only be ended through its order.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_id: Option<String>,
+        order_id?: Option<String>,
         /// The hold's quantities, one line per stock row.
         lines: Vec<HoldLine>,
         /// `COMMITTED` for a paid order with deferred fulfillment, or `BLOCK`. Absent for an ordinary reservation.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        kind: Option<String>,
+        kind?: Option<String>,
         /// Why a block's units must not be sold.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<String>,
+        reason?: Option<String>,
     }
 }
 

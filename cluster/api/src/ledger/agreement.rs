@@ -37,8 +37,7 @@ open_requests! {
         counted: u64,
         ;
         /// How far the books are below 0. `counted` must then be 0.
-        #[serde(default, skip_serializing_if = "crate::wire::is_zero")]
-        deficit: u64,
+        deficit?: u64,
     }
 
     /// The rows whose agreeing book entries are withdrawn.

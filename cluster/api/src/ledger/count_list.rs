@@ -55,14 +55,11 @@ open_responses! {
         /// The kind of evidence, such as `UNUSUAL_RECEIPT` or `SALES_STOPPED`. Later releases can add codes.
         code: String,
         /// The quantity that is in doubt.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<i64>,
+        qty?: Option<i64>,
         /// The quantity that was to be expected.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        usual_qty: Option<i64>,
+        usual_qty?: Option<i64>,
         /// The time of the event that the reason refers to.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        at: Option<String>,
+        at?: Option<String>,
     }
 
     /// A row to count.
@@ -74,8 +71,7 @@ open_responses! {
         /// An estimate of the units by which the records are wrong, in either direction.
         likely_error_qty: u64,
         /// The time of the row's last count, if one is known.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        last_counted_at: Option<String>,
+        last_counted_at?: Option<String>,
         /// The whole days since its last count, or since its history begins.
         uncounted_days: u64,
         /// Why the row is listed: at least one reason, with the strongest first.

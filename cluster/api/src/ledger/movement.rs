@@ -35,105 +35,74 @@ open_responses! {
         /// The sequence number of the row's previous movement, or 0 if this is the first.
         prev_seq: u64,
         /// The hold that caused the movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<String>,
+        hold_id?: Option<String>,
         /// The order that the hold belongs to, or that the units were returned from.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_id: Option<String>,
+        order_id?: Option<String>,
         /// The transfer that caused the movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        transfer_id: Option<String>,
+        transfer_id?: Option<String>,
         /// The id that the store assigned to the event that caused the movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<String>,
+        event_id?: Option<String>,
         /// The safety stock that a policy change set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        safety_stock: Option<u64>,
+        safety_stock?: Option<u64>,
         /// The backorder limit that a policy change set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        backorder_limit: Option<u64>,
+        backorder_limit?: Option<u64>,
         /// The actor that sent the command.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        actor: Option<String>,
+        actor?: Option<String>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<String>,
+        reason?: Option<String>,
         /// An external reference, such as a document number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<String>,
+        reference?: Option<String>,
         /// When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
         /// applies. A reversal has the time of its original.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<String>,
+        occurred_at?: Option<String>,
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        receipt_kind: Option<String>,
+        receipt_kind?: Option<String>,
         /// The row's committed quantity after the movement. Absent if it is 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        committed: Option<u64>,
+        committed?: Option<u64>,
         /// The row's blocked quantity after the movement. Absent if it is 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        blocked: Option<u64>,
+        blocked?: Option<u64>,
         /// The row's low-stock level after the movement. Absent if it has none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        low_stock_at: Option<u64>,
+        low_stock_at?: Option<u64>,
         /// The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
         /// `LOW_STOCK_CLEARED`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        signals: Vec<String>,
+        signals?: Vec<String>,
         /// For a movement of a transfer, what is still in transit, and to which store.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        incoming: Option<Box<IncomingTransfer>>,
+        incoming?: Option<Box<IncomingTransfer>>,
         /// For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reverses_seq: Option<u64>,
+        reverses_seq?: Option<u64>,
         /// For `REVERSED`: the kind of that movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reversed_kind: Option<String>,
+        reversed_kind?: Option<String>,
         /// For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        already_counted: bool,
+        already_counted?: bool,
         /// The row's pre-ordered quantity after the movement. Absent if it is 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        preordered: Option<u64>,
+        preordered?: Option<u64>,
         /// `SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        signal_basis: Option<String>,
+        signal_basis?: Option<String>,
         /// The first record of the same command. Absent on that record, and on movements that only reserve or release.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        first_seq: Option<u64>,
+        first_seq?: Option<u64>,
         /// The sequence number of the movement that this one reverses or cancels.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        corrects: Option<u64>,
+        corrects?: Option<u64>,
         /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
         /// `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
         /// of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
         /// whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
         /// brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
         /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason_code: Option<String>,
+        reason_code?: Option<String>,
         /// The import or the stocktake that booked the movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<String>,
+        run_id?: Option<String>,
         /// For a count: true if it only restates the books, and nobody has looked at the shelf.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        book_entry: bool,
+        book_entry?: bool,
         /// For a count: the units that were counted. Absent on records from before release 0.4.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        counted: Option<u64>,
+        counted?: Option<u64>,
         /// For a count: true if the row had a later count already, so that this one changed nothing.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        superseded: bool,
+        superseded?: bool,
         /// The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        staff: Option<String>,
+        staff?: Option<String>,
         /// The row's sellable quantity after the movement. Absent on movements booked before release 0.6.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        sellable: Option<i64>,
+        sellable?: Option<i64>,
         /// `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<String>,
+        reporter?: Option<String>,
     }
 }
 

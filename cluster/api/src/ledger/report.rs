@@ -65,15 +65,13 @@ open_responses! {
         /// The last day.
         to: String,
         /// The time zone of the days, if the request named one. Otherwise they are in UTC.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        time_zone: Option<String>,
+        time_zone?: Option<String>,
         /// Whether the node has read its whole ledger. If not, the figures are partial: repeat the request.
         complete: bool,
         /// The ledger records that the node has yet to read.
         unread_records: u64,
         /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier figures may be missing.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ledger_starts_at: Option<String>,
+        ledger_starts_at?: Option<String>,
         /// The sums over all days and stores.
         total: ReportFigures,
         /// Every day of the range.
@@ -86,17 +84,13 @@ open_responses! {
         #[serde(flatten)]
         valued: ValuedLosses,
         /// What counts found beyond the records, at cost. Absent like `lostValue`.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        found_value: Vec<Money>,
+        found_value?: Vec<Money>,
         /// The same by unit, because `foundUnits` adds grams to pieces. Absent if nothing was found.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        found_by_unit: Vec<UnitTotal>,
+        found_by_unit?: Vec<UnitTotal>,
         /// The lost items that have no cost, and so are missing from `lostValue`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        items_without_cost: Option<u64>,
+        items_without_cost?: Option<u64>,
         /// The 50 items with the largest losses by value. Those without a cost follow, by their whole units.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        lost_items: Vec<LostItem>,
+        lost_items?: Vec<LostItem>,
     }
 
     /// The losses of one item.
@@ -104,19 +98,15 @@ open_responses! {
         /// The item.
         item_id: ItemId,
         /// Its name in the catalog.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// The unit of its quantity, if that is not whole pieces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unit: Option<Unit>,
+        unit?: Option<Unit>,
         /// The lost quantity, as it is stocked.
         qty: i64,
         /// Its value, with each loss at the cost of its time, if the item has one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        value: Option<Money>,
+        value?: Option<Money>,
         /// The losses of a time when the cost had another currency than `value`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        other_values: Vec<Money>,
+        other_values?: Vec<Money>,
     }
 
     /// One day of a report.

@@ -11,8 +11,7 @@ open_requests! {
         reason: Reason,
         ;
         /// Whether the movement may be its row's last count. The row is then as if that count had never been taken.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        withdraw_count: bool,
+        withdraw_count?: bool,
     }
 }
 

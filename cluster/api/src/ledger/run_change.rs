@@ -25,8 +25,7 @@ open_responses! {
         /// The backorder limit.
         backorder_limit: u64,
         /// The low-stock level.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        low_stock_at: Option<u64>,
+        low_stock_at?: Option<u64>,
         /// Whether the row is retired.
         retired: bool,
     }
@@ -34,18 +33,15 @@ open_responses! {
     /// The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry.
     RecordedValues {
         /// The row's settings.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        row: Option<RowSettings>,
+        row?: Option<RowSettings>,
         /// The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        entry: Option<Box<CatalogItem>>,
+        entry?: Option<Box<CatalogItem>>,
     }
 
     /// One command's change of a row's settings or of a catalog entry.
     RunChange {
         /// The row's store. Absent for a catalog entry.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        store_id: Option<StoreId>,
+        store_id?: Option<StoreId>,
         /// The item.
         item_id: ItemId,
         /// The values before the command.

@@ -67,11 +67,9 @@ open_responses! {
     /// The value of the stock of some stores.
     StockValueReport {
         /// The time of the value, in RFC 3339, if the request named one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        at: Option<String>,
+        at?: Option<String>,
         /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ledger_starts_at: Option<String>,
+        ledger_starts_at?: Option<String>,
         /// The stores, ordered by id. A page can be short, and still have a `next`.
         stores: Vec<StoreValue>,
         /// The value of `after` for the next page, or null on the last page.
@@ -101,8 +99,7 @@ open_responses! {
         /// The time zone of the days.
         time_zone: String,
         /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ledger_starts_at: Option<String>,
+        ledger_starts_at?: Option<String>,
         /// The stores, ordered by id. A large store can continue on the next page, so add up the entries with one `storeId`.
         stores: Vec<StorePeriod>,
         /// The value of `after` for the next page, or null on the last page.
@@ -154,11 +151,9 @@ open_responses! {
         /// The last day.
         to: String,
         /// The time zone of the days, if the request named one. Otherwise they are in UTC.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        time_zone: Option<String>,
+        time_zone?: Option<String>,
         /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ledger_starts_at: Option<String>,
+        ledger_starts_at?: Option<String>,
         /// The items that have any figure, oldest row first. A page can be short or empty, and still have a `next`.
         items: Vec<ItemMovements>,
         /// The value of `after` for the next page, or null on the last page.
@@ -170,26 +165,20 @@ open_responses! {
         /// The item.
         item_id: ItemId,
         /// Its name in the catalog.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// Its category.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        category: Option<Reference>,
+        category?: Option<Reference>,
         /// The unit of its quantities, if they are not whole pieces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unit: Option<Unit>,
+        unit?: Option<Unit>,
         /// Its figures.
         #[serde(flatten)]
         figures: ItemFigures,
         /// `closing` at the cost of the last day's end. Absent if the item has none, or the caller's role sees no costs.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        closing_value: Option<Money>,
+        closing_value?: Option<Money>,
         /// `lost` and `lostInTransit`, each loss at the cost of its time. Absent in the same cases.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        lost_value: Option<Money>,
+        lost_value?: Option<Money>,
         /// The losses of a time when the cost had another currency than `lostValue`. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        other_lost_values: Vec<Money>,
+        other_lost_values?: Vec<Money>,
     }
 }
 

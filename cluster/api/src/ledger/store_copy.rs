@@ -79,63 +79,44 @@ open_responses! {
         /// The node's clock, in RFC 3339.
         now: String,
         /// Whether the first load is incomplete.
-        #[serde(default, skip_serializing_if = "is_default")]
-        loading: bool,
+        loading?: bool,
         /// While loading, the number of the store's rows.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        total_rows: Option<u64>,
+        total_rows?: Option<u64>,
         /// Whether the stream has caught up, so that the copy has every change up to `cursor`.
-        #[serde(default, skip_serializing_if = "is_default")]
-        current: bool,
+        current?: bool,
         /// The catalog's digest, when the copy first has all of its changes, and after each further one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        catalog_digest: Option<String>,
+        catalog_digest?: Option<String>,
         /// With `catalogDigest`, all scale-label rules.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        scale_labels: Vec<holdfast_model::ScaleLabel>,
+        scale_labels?: Vec<holdfast_model::ScaleLabel>,
         /// New and changed rows.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        rows: Vec<StoreRow>,
+        rows?: Vec<StoreRow>,
         /// The items whose rows were removed.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        removed_rows: Vec<String>,
+        removed_rows?: Vec<String>,
         /// New and changed catalog entries.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        items: Vec<CatalogItem>,
+        items?: Vec<CatalogItem>,
         /// The items whose catalog entries were deleted.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        removed_items: Vec<String>,
+        removed_items?: Vec<String>,
         /// New and changed orders that the store has to fulfil.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        orders: Vec<Order>,
+        orders?: Vec<Order>,
         /// The ids of orders that the store does not have to fulfil any more.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        removed_orders: Vec<String>,
+        removed_orders?: Vec<String>,
         /// New and changed transfers and deliveries to the store.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        transfers: Vec<Transfer>,
+        transfers?: Vec<Transfer>,
         /// The ids of transfers that have nothing in transit to the store.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        removed_transfers: Vec<String>,
+        removed_transfers?: Vec<String>,
         /// New and changed blocks.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        blocks: Vec<Hold>,
+        blocks?: Vec<Hold>,
         /// The ids of holds that block nothing in the store.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        removed_blocks: Vec<String>,
+        removed_blocks?: Vec<String>,
         /// All of the store's stocktakes, if one of them or a tally has changed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        stocktakes: Option<Vec<Stocktake>>,
+        stocktakes?: Option<Vec<Stocktake>>,
         /// Whether a transfer that the store has to send was requested, shipped or cancelled. Read its requests again then, and
         /// whenever a stream first becomes current.
-        #[serde(default, skip_serializing_if = "is_default")]
-        requests_changed: bool,
+        requests_changed?: bool,
         /// Whether the store was paused, closed or opened. Read its record again in the same way.
-        #[serde(default, skip_serializing_if = "is_default")]
-        store_changed: bool,
+        store_changed?: bool,
         /// The store's movements, oldest first.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        movements: Vec<Movement>,
+        movements?: Vec<Movement>,
     }
 
     /// A row in a store's copy. It has no lifetime totals, and balances of 0 and false flags are absent.
@@ -147,55 +128,36 @@ open_responses! {
         /// The sequence number of the row's last movement.
         last_seq: u64,
         /// The units physically present according to the records.
-        #[serde(default, skip_serializing_if = "is_default")]
-        on_hand: i64,
+        on_hand?: i64,
         /// The units on hand minus the units reserved.
-        #[serde(default, skip_serializing_if = "is_default")]
-        available: i64,
+        available?: i64,
         /// The units that a new hold could reserve now.
-        #[serde(default, skip_serializing_if = "is_default")]
-        sellable: i64,
+        sellable?: i64,
         /// The units reserved by open holds.
-        #[serde(default, skip_serializing_if = "is_default")]
-        reserved: u64,
+        reserved?: u64,
         /// The part of `reserved` that paid orders have yet to fulfil.
-        #[serde(default, skip_serializing_if = "is_default")]
-        committed: u64,
+        committed?: u64,
         /// The part of `reserved` that is blocked.
-        #[serde(default, skip_serializing_if = "is_default")]
-        blocked: u64,
+        blocked?: u64,
         /// The quantity in transit to the row.
-        #[serde(default, skip_serializing_if = "is_default")]
-        incoming: u64,
+        incoming?: u64,
         /// The units that holds can never reserve.
-        #[serde(default, skip_serializing_if = "is_default")]
-        safety_stock: u64,
+        safety_stock?: u64,
         /// The units that may be sold beyond the stock on hand.
-        #[serde(default, skip_serializing_if = "is_default")]
-        backorder_limit: u64,
+        backorder_limit?: u64,
         /// Whether more is promised than the row can supply.
-        #[serde(default, skip_serializing_if = "is_default")]
-        oversold: bool,
+        oversold?: bool,
         /// Whether the row is retired.
-        #[serde(default, skip_serializing_if = "is_default")]
-        retired: bool,
+        retired?: bool,
         /// The sellable quantity at or below which the row is low on stock, if one is set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        low_stock_at: Option<u64>,
+        low_stock_at?: Option<u64>,
         /// The promised units that rest on dated deliveries.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        preordered: Option<u64>,
+        preordered?: Option<u64>,
         /// `SHELF` if signals and the low-stock list leave out the backorder limit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        signal_basis: Option<String>,
+        signal_basis?: Option<String>,
         /// The part of `safetyStock` that planning has added.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        planned_buffer: Option<u64>,
+        planned_buffer?: Option<u64>,
     }
-}
-
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 impl StoreChanges {

@@ -17,17 +17,13 @@ open_requests! {
         currency: Currency,
         ;
         /// The payment to refund. Without it, the order's payments share the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        payment_id: Option<PaymentId>,
+        payment_id?: Option<PaymentId>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// Whether the payment provider has paid the refund already. It is then never due.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        paid: bool,
+        paid?: bool,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn.
@@ -36,8 +32,7 @@ open_requests! {
         payment_id: PaymentId,
         ;
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Records that a dispute was won. The refunds that its chargeback withdrew become due again.
@@ -46,43 +41,34 @@ open_requests! {
         payment_id: PaymentId,
         ;
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Makes a held or dismissed refund due. Exactly one of `refundId` and `paymentId` is required.
     RefundRelease {
         ;
         /// One of the order's `heldRefunds`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<RefundId>,
+        refund_id?: Option<RefundId>,
         /// A deposit that is held as a whole, and so has no `refundId`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        payment_id: Option<PaymentId>,
+        payment_id?: Option<PaymentId>,
         /// The amount to refund in its place, in minor units. It requires `currency`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TOTAL)))]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<Currency>,
+        currency?: Option<Currency>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Withdraws a refund that is held or due, because it is not owed. Exactly one of `refundId` and `paymentId` is required.
     RefundDismissal {
         ;
         /// One of the order's `heldRefunds` or `refunds`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<RefundId>,
+        refund_id?: Option<RefundId>,
         /// A payment that is held or due as a whole, and so has no `refundId`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        payment_id: Option<PaymentId>,
+        payment_id?: Option<PaymentId>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

@@ -21,37 +21,29 @@ open_requests! {
         outcome: String,
         ;
         /// The amount in the currency's minor units of ISO 4217. It requires `currency`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<Currency>,
+        currency?: Option<Currency>,
         /// Whether an expired order reserves its stock again, if the stock is still there. It does by default.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reacquire: Option<bool>,
+        reacquire?: Option<bool>,
         /// The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
         /// So it is without this or `expectedLines`, if an item's total has risen since the order was placed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
         /// order ends unpaid.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        partial: bool,
+        partial?: bool,
         /// What to do if the goods of a line are gone: with `REFUSE` (the default) the payment is `REFUND_DUE`, and with
         /// `ACCEPT` it buys the order.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_short: Option<IfShort>,
+        if_short?: Option<IfShort>,
         /// The basket that was priced, whatever its stores. If the order has another, the payment is `REFUND_DUE`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        expected_lines: Option<Vec<ExpectedLine>>,
+        expected_lines?: Option<Vec<ExpectedLine>>,
         /// With `false`, a report is refused if it is a failure after a success, or adds or omits the amount of one.
         #[serde(default = "enabled", skip_serializing_if = "Clone::clone")]
         merge: bool = true,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Records that a refund has been paid, or has failed. Exactly one of `paymentId` and `refundId` is required.
@@ -59,28 +51,21 @@ open_requests! {
     ReportRefund {
         ;
         /// A payment that is `REFUND_DUE` as a whole.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        payment_id: Option<PaymentId>,
+        payment_id?: Option<PaymentId>,
         /// One of the order's `refunds` or `withdrawnRefunds`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<RefundId>,
+        refund_id?: Option<RefundId>,
         /// What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<Currency>,
+        currency?: Option<Currency>,
         /// Whether the refund has failed at the payment provider. It is then due again, under a new key.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        failed: bool,
+        failed?: bool,
         /// The idempotency key under which the refund was sent. Without it, a failure is that of the refund's first key, and a
         /// payout that of its current one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_key: Option<RefundId>,
+        refund_key?: Option<RefundId>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

@@ -15,43 +15,34 @@ open_requests! {
     CommitOrder {
         ;
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_hold_id: Option<HoldId>,
+        if_hold_id?: Option<HoldId>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses with 409, and `ACCEPT` commits.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_short: Option<IfShort>,
+        if_short?: Option<IfShort>,
         /// Whether an expired order reserves its stock again, if the stock is still there. It does by default.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reacquire: Option<bool>,
+        reacquire?: Option<bool>,
     }
 
     /// Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
     RerouteOrder {
         ;
         /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Says how many open units of a committed or paid order are set aside. No balance changes.
     OrderPicks {
         ;
         /// The rows whose picks change. The others keep theirs. Without it, all open units are picked.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<PickLine>>,
+        lines?: Option<Vec<PickLine>>,
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_hold_id: Option<HoldId>,
+        if_hold_id?: Option<HoldId>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// The picked units of one row.
@@ -65,8 +56,7 @@ open_requests! {
         qty: u64,
         ;
         /// If given, the request is refused unless this many units of the row are picked so far.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_picked: Option<u64>,
+        if_picked?: Option<u64>,
     }
 }
 
@@ -80,11 +70,9 @@ open_responses! {
         /// The open units that it lost.
         removed: Vec<OrderUnits>,
         /// The lines whose real weight the edit has stated, each with that weight. Absent if there are none, and on records from before release 0.6.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        weighed: Vec<OrderUnits>,
+        weighed?: Vec<OrderUnits>,
         /// The refund that the edit made due. If it spans several payments, this is the first.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<String>,
+        refund_id?: Option<String>,
         /// The sequence number of the order event that recorded it.
         seq: u64,
     }

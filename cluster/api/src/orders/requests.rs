@@ -20,67 +20,50 @@ open_requests! {
     NewOrder {
         ;
         /// The ordered lines.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<SourcedLineBody>>,
+        lines?: Option<Vec<SourcedLineBody>>,
         /// An open hold that becomes the order's hold without releasing its stock.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from_hold_id: Option<HoldId>,
+        from_hold_id?: Option<HoldId>,
         /// `DEFERRED` (the default) keeps the goods on hand and reserved until fulfillment. `IMMEDIATE` sells them at payment, as at a till.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["IMMEDIATE", "DEFERRED", null])))]
-        fulfillment: Option<String>,
+        fulfillment?: Option<String>,
         /// Whether several stores may share a group line that no single store can supply.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_split: bool,
+        allow_split?: bool,
         /// How long the buyer has to pay, in seconds. Without it, an order keeps its cart's deadline, or else the cluster's
         /// `defaultOrderTtlMs` applies. A cart's deadline is never shortened.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
-        ttl_seconds: Option<u64>,
+        ttl_seconds?: Option<u64>,
         /// With `false`, the order has no deadline.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expires: Option<bool>,
+        expires?: Option<bool>,
         /// The order service's time to live for a request that states none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(skip))]
-        default_ttl_seconds: Option<u64>,
+        default_ttl_seconds?: Option<u64>,
         /// The caller's id for the order, which makes retries idempotent. Without it, one is generated, and a second checkout of
         /// the same cart returns the same order.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_id: Option<OrderId>,
+        order_id?: Option<OrderId>,
         /// The id of the order's new hold. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// The caller's label for the order's owner. Use an opaque id, never a name, an e-mail address or a phone
         /// number, because it cannot be erased.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        owner: Option<Owner>,
+        owner?: Option<Owner>,
         /// An external reference by which the order can be found, such as the shop's order number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether to take no stock from a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
         /// The caller's labels, which the order keeps.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        metadata: Option<Metadata>,
+        metadata?: Option<Metadata>,
         /// Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
         /// are shipped: it needs `DEFERRED`, and every line must name this group.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reroute_group_id: Option<GroupId>,
+        reroute_group_id?: Option<GroupId>,
         /// What to do if the goods of a line are gone: `REFUSE` (the default) refuses an order from a hold with 409, and
         /// `ACCEPT` places it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_short: Option<IfShort>,
+        if_short?: Option<IfShort>,
         /// The basket that was priced, whatever its stores. Another basket is refused with 409.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        expected_lines: Option<Vec<ExpectedLine>>,
+        expected_lines?: Option<Vec<ExpectedLine>>,
     }
 
     /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
@@ -92,80 +75,59 @@ open_requests! {
         lines: Vec<SourcedLineBody>,
         ;
         /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<HoldId>,
+        hold_id?: Option<HoldId>,
         /// Whether several stores may share a group line that no single store can supply.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_split: bool,
+        allow_split?: bool,
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_hold_id: Option<HoldId>,
+        if_hold_id?: Option<HoldId>,
         /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether to take no stock from a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
         /// The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        edit_id: Option<EditId>,
+        edit_id?: Option<EditId>,
         /// The amount that an edit gives back, in minor units. It requires `editId` and `currency`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<Currency>,
+        currency?: Option<Currency>,
         /// Why the order was edited. It requires `editId`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// If given, the request is refused unless this is still the order's `version`. An edit needs it once the order has had a
         /// cancellation, a fulfillment or another edit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Cancels an unpaid order, or open units of a paid order with deferred fulfillment.
     CancelOrder {
         ;
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<LineBody>>,
+        lines?: Option<Vec<LineBody>>,
         /// The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<RefundId>,
+        refund_id?: Option<RefundId>,
         /// The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<Currency>,
+        currency?: Option<Currency>,
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_hold_id: Option<HoldId>,
+        if_hold_id?: Option<HoldId>,
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_open_qty: Option<u64>,
+        if_open_qty?: Option<u64>,
         /// With `false`, the stock is freed and nothing is owed, as after a chargeback.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund: Option<bool>,
+        refund?: Option<bool>,
         /// With `true`, a refund whose lines would have to be priced is held until a person releases it with an amount. It excludes
         /// `amountMinor` and `refund: false`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_refund: Option<bool>,
+        hold_refund?: Option<bool>,
         /// The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
         /// refunded as usual.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        charged_back: Option<Vec<PaymentId>>,
+        charged_back?: Option<Vec<PaymentId>>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Extends an unpaid order's deadline.
@@ -175,8 +137,7 @@ open_requests! {
         ttl_seconds: u64,
         ;
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Records that units of a paid order have left their stores.
@@ -185,28 +146,21 @@ open_requests! {
         fulfillment_id: FulfillmentId,
         ;
         /// The units that left. Without it, all open units.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        lines: Option<Vec<LineBody>>,
+        lines?: Option<Vec<LineBody>>,
         /// When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// Whether the fulfillment may take blocked units.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        force: bool,
+        force?: bool,
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_hold_id: Option<HoldId>,
+        if_hold_id?: Option<HoldId>,
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. With a
         /// `reporter`, it may also be the units that this reporter has yet to report.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_open_qty: Option<u64>,
+        if_open_qty?: Option<u64>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// The reporting system. Goods that several of them report count once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<Reporter>,
+        reporter?: Option<Reporter>,
     }
 
     /// Takes back units that have left with an order.
@@ -218,23 +172,17 @@ open_requests! {
         lines: Vec<LineBody>,
         ;
         /// The store that receives the units. Without it, each goes back to the store that it left from.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to_store_id: Option<StoreId>,
+        to_store_id?: Option<StoreId>,
         /// Whether the units are not sellable. They then arrive in a new block.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        blocked: bool,
+        blocked?: bool,
         /// A free-text reason, which is also the reason of the block.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// When the units came back, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this is still the order's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// The reporting system. Goods that several of them report count once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<Reporter>,
+        reporter?: Option<Reporter>,
     }
 }
 

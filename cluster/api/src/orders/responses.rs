@@ -49,46 +49,36 @@ open_responses! {
         lines: Vec<OrderUnits>,
         /// The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines
         /// either, it refunds the rest of the payment.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of `amountMinor` or `maxAmountMinor`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<String>,
+        currency?: Option<String>,
         /// The sequence number of the order event that recorded the cancellation.
         seq: u64,
         /// The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        idempotency_key: Option<String>,
+        idempotency_key?: Option<String>,
         /// For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        max_amount_minor: Option<u64>,
+        max_amount_minor?: Option<u64>,
         /// False while its payment is only authorized. Do not send it then: capture that much less, or void the authorization.
         /// Otherwise absent.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        captured: Option<bool>,
+        captured?: Option<bool>,
         /// True if it is withdrawn because another refund has taken its place. Otherwise absent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        replaced: bool,
+        replaced?: bool,
         /// The `refundId` of that refund, if this one was released with another amount. Absent if `hasOtherStores` is true.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        replaced_by: Option<String>,
+        replaced_by?: Option<String>,
     }
 
     /// A refund that is not due until a person releases it.
     HeldRefund {
         /// The refund's id. Absent if a deposit is held as a whole.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        refund_id: Option<String>,
+        refund_id?: Option<String>,
         /// The payment from which the money would be refunded.
         payment_id: String,
         /// The cancelled units.
         lines: Vec<OrderUnits>,
         /// The amount in minor units, if it is known.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        amount_minor: Option<u64>,
+        amount_minor?: Option<u64>,
         /// The currency of the amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        currency: Option<String>,
+        currency?: Option<String>,
         /// `GOODS_LEFT` if the buyer has the goods, or `AMOUNT_NEEDED` if the cancellation stated no amount and needs one.
         cause: String,
     }
@@ -100,11 +90,9 @@ open_responses! {
         /// The returned units, each under the store that it left from. A reversal removes its lines.
         lines: Vec<OrderUnits>,
         /// The store that received the units, if the request named one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to_store_id: Option<String>,
+        to_store_id?: Option<String>,
         /// The `holdId` of the block that has the units, if they came back blocked.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        block_id: Option<String>,
+        block_id?: Option<String>,
         /// The sequence number of the order event that recorded it.
         seq: u64,
     }
@@ -149,64 +137,45 @@ open_responses! {
         #[serde(default = "immediate")]
         fulfillment: String,
         /// The shipments and pick-ups, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        fulfillments: Vec<Fulfillment>,
+        fulfillments?: Vec<Fulfillment>,
         /// The refunds that are due or paid, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        refunds: Vec<Refund>,
+        refunds?: Vec<Refund>,
         /// The returns, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        returns: Vec<Return>,
+        returns?: Vec<Return>,
         /// When the order was placed, in RFC 3339. Absent on orders from before release 0.3.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        created_at: Option<String>,
+        created_at?: Option<String>,
         /// When the order was committed without a payment, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        committed_at: Option<String>,
+        committed_at?: Option<String>,
         /// When the payment that is not `partial` was accepted, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paid_at: Option<String>,
+        paid_at?: Option<String>,
         /// The caller's labels. Absent if there are none.
-        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-        metadata: BTreeMap<String, String>,
+        metadata?: BTreeMap<String, String>,
         /// The edits, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        edits: Vec<OrderEdit>,
+        edits?: Vec<OrderEdit>,
         /// The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        cancellations: Vec<OrderCancellation>,
+        cancellations?: Vec<OrderCancellation>,
         /// The stores that have picked all of their open units. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        ready: Vec<ReadyStore>,
+        ready?: Vec<ReadyStore>,
         /// The group within which its lines move if their rows become oversold. Absent if they never do.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reroute_group_id: Option<String>,
+        reroute_group_id?: Option<String>,
         /// A number that rises with every change of the order, for `ifVersion`. Absent on records from before release 0.4.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
         /// The refunds that must not be paid: dismissed, replaced, or of a payment that was charged back or revoked. Absent if there
         /// are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        withdrawn_refunds: Vec<Refund>,
+        withdrawn_refunds?: Vec<Refund>,
         /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        withdrawn_payments: Vec<String>,
+        withdrawn_payments?: Vec<String>,
         /// The refunds that must not be paid until a person releases them. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        held_refunds: Vec<HeldRefund>,
+        held_refunds?: Vec<HeldRefund>,
         /// True if the order is shared with stores that the caller has no access to, and otherwise absent. Their lines and refunds
         /// are left out, and so are all payments and amounts. A refund's `paymentId` is then `hidden`.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        has_other_stores: bool,
+        has_other_stores?: bool,
         /// True if the payments are left out, and an authorization among them has bought the order. Otherwise absent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        authorized: bool,
+        authorized?: bool,
         /// True if the buyer has some of the order's goods, and no money has arrived for it. Otherwise absent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        payment_due: bool,
+        payment_due?: bool,
         /// True if its remaining units must not leave until it is paid or committed, because a payment was revoked. Otherwise absent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        withheld: bool,
+        withheld?: bool,
     }
 }
 

@@ -27,18 +27,14 @@ open_requests! {
         secret: Secret,
         ;
         /// The caller's id for the subscription, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        subscription_id: Option<SubscriptionId>,
+        subscription_id?: Option<SubscriptionId>,
         /// A human-readable description.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        description: Option<Description>,
+        description?: Option<Description>,
         /// If not empty, only movements with one of these signals are sent.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::signals"))]
-        signals: Vec<String>,
+        signals?: Vec<String>,
         /// Whether order events are sent instead of movements. It excludes `signals`.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        order_events: bool,
+        order_events?: bool,
     }
 }
 
@@ -87,14 +83,11 @@ open_responses! {
         /// A human-readable description.
         description: Option<String>,
         /// The webhook signing secrets, current one first. Present only if the request asked for them.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        secrets: Option<Vec<Secret>>,
+        secrets?: Option<Vec<Secret>>,
         /// If present, only movements with one of these signals are sent.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        signals: Vec<String>,
+        signals?: Vec<String>,
         /// True if order events are sent instead of movements. Absent otherwise.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        order_events: bool,
+        order_events?: bool,
     }
 }
 
@@ -105,8 +98,7 @@ open_responses! {
         /// The subscription's id.
         subscription_id: SubscriptionId,
         /// Why a new subscription will stay silent for now: the cluster does not know its store. Absent otherwise.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        warning: Option<String>,
+        warning?: Option<String>,
     }
 
     /// A page of subscriptions.
@@ -152,21 +144,16 @@ open_responses! {
         /// The message as base64.
         body_base64: String,
         /// `FAILURE` if nothing was booked or delivered, or `NOTICE` if a person must make a decision.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(with = "Option<String>"))]
-        kind: Option<LetterKind>,
+        kind?: Option<LetterKind>,
         /// A code such as `unknown_item`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cause: Option<String>,
+        cause?: Option<String>,
         /// The event that the letter is about.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<EventId>,
+        event_id?: Option<EventId>,
         /// The item that it is about.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        item_id: Option<ItemId>,
+        item_id?: Option<ItemId>,
         /// The barcode that it is about.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        code: Option<Code>,
+        code?: Option<Code>,
     }
 }
 

@@ -19,11 +19,9 @@ open_responses! {
         /// The letters' cause, such as `unknown_item`.
         cause: String,
         /// The item that they are about.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        item_id: Option<ItemId>,
+        item_id?: Option<ItemId>,
         /// The barcode that they are about. All labels of a weighed item share one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        code: Option<Code>,
+        code?: Option<Code>,
         /// The number of letters.
         count: u64,
         /// The number of stores that have any.

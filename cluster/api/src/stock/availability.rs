@@ -20,19 +20,15 @@ open_requests! {
         item_ids: Vec<ItemId>,
         ;
         /// The stores.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
-        store_ids: Option<Vec<StoreId>>,
+        store_ids?: Option<Vec<StoreId>>,
         /// A group whose stores are read.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        group_id: Option<GroupId>,
+        group_id?: Option<GroupId>,
         /// If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        accept_until: Option<String>,
+        accept_until?: Option<String>,
         /// Whether nothing is sellable in a store that is silent.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        live_only: bool,
+        live_only?: bool,
     }
 
     /// Creates or replaces a group.
@@ -43,11 +39,9 @@ open_requests! {
         ;
         /// How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
         /// one keeps its strategy.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        strategy: Option<Strategy>,
+        strategy?: Option<Strategy>,
         /// If set, the request is refused with `version_conflict` unless the group has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 
@@ -57,8 +51,7 @@ open_responses! {
         /// The sequence number of the last movement that the quantities include.
         seq: u64,
         /// From the sync service only: an upper bound on how far its view is behind the cluster, in milliseconds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        lag_ms: Option<u64>,
+        lag_ms?: Option<u64>,
         /// The items, in request order.
         items: Vec<ItemAvailability>,
         /// The pairs that have no row.
@@ -70,11 +63,9 @@ open_responses! {
         /// The item.
         item_id: ItemId,
         /// Whether the item's sale is stopped, so that nothing is sellable. Absent if not.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        sale_stopped: bool,
+        sale_stopped?: bool,
         /// When the item's launch starts, in RFC 3339. Until then carts and orders are refused, whatever is `sellable`. Absent afterwards.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        starts_at: Option<String>,
+        starts_at?: Option<String>,
         /// The sum of `sellable` over the stores where it is positive.
         total: u64,
         /// The stores that have a row for the item, in request or group order.
@@ -90,14 +81,11 @@ open_responses! {
         /// The quantity that is physically present according to the books.
         on_hand: i64,
         /// The quantities in transit to the store, earliest first and the undated one last. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        incoming: Vec<DatedQuantity>,
+        incoming?: Vec<DatedQuantity>,
         /// Whether the store's events are overdue, so that it may have less. Absent if not.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        silent: bool,
+        silent?: bool,
         /// `PAUSED` or `CLOSED` if the store takes no new orders, so that nothing is sellable there. Absent if it is open.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<holdfast_model::TradingState>,
+        trading_state?: Option<holdfast_model::TradingState>,
     }
 
     /// The quantity that is expected at one time.
@@ -105,8 +93,7 @@ open_responses! {
         /// The number of units.
         qty: u64,
         /// When they are expected, in RFC 3339. Absent if the sender stated no time.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expected_at: Option<String>,
+        expected_at?: Option<String>,
     }
 
     /// An item that a store has no row for.
@@ -124,11 +111,9 @@ open_responses! {
         /// The stores in order of preference.
         store_ids: Vec<StoreId>,
         /// `DEEPEST` if ties between stores go to the deepest stock. Absent for `ORDERED`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        strategy: Option<String>,
+        strategy?: Option<String>,
         /// A number that changes with the group, for `ifVersion`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
     }
 
     /// One page of groups.

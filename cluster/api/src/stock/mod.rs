@@ -1,12 +1,12 @@
 //! Stock rows, availability and groups of stores.
 
 mod availability;
-mod labelled;
+mod facts;
 mod requests;
 mod responses;
 pub(crate) mod routes;
 
 pub use availability::*;
-pub use labelled::*;
+pub use facts::*;
 pub use requests::*;
 pub use responses::*;

@@ -15,20 +15,15 @@ open_responses! {
         /// Its number of rows.
         rows: u64,
         /// The name that people know it by.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// The state that it is in now. Absent if it has no record, in which case it is open.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<TradingState>,
+        trading_state?: Option<TradingState>,
         /// The start of its current or next pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_from: Option<String>,
+        paused_from?: Option<String>,
         /// The end of that pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_until: Option<String>,
+        paused_until?: Option<String>,
         /// The number of rows that its list has with `lowOrSoldOut=true`. Only a list with `withLowOrSoldOut=true` has it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        low_or_sold_out: Option<u64>,
+        low_or_sold_out?: Option<u64>,
     }
 
     /// One page of stores.
@@ -127,27 +122,20 @@ open_responses! {
         #[serde(default)]
         incoming: u64,
         /// The sellable quantity at or below which the row is low on stock, if one is set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        low_stock_at: Option<u64>,
+        low_stock_at?: Option<u64>,
         /// In `GET /snapshot` only: the transfers that make up `incoming`.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        incoming_transfers: Vec<IncomingTransfer>,
+        incoming_transfers?: Vec<IncomingTransfer>,
         /// The promised units that rest on dated deliveries. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        preordered: Option<u64>,
+        preordered?: Option<u64>,
         /// `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        signal_basis: Option<String>,
+        signal_basis?: Option<String>,
         /// The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        planned_buffer: Option<u64>,
+        planned_buffer?: Option<u64>,
         /// The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ranking_buffer: Option<u64>,
+        ranking_buffer?: Option<u64>,
         /// `PAUSED` or `CLOSED` if the store takes no new carts or orders, whatever `sellable` says. Absent if it is open. Only reads of
         /// a row and lists of rows have it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<TradingState>,
+        trading_state?: Option<TradingState>,
     }
 }
 
@@ -159,8 +147,7 @@ open_responses! {
         /// The `after` value for the next page, or null on the last page.
         next: Option<u64>,
         /// In the list of one store's rows, `PAUSED` or `CLOSED` if that store takes no new carts or orders. Otherwise absent.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<TradingState>,
+        trading_state?: Option<TradingState>,
     }
 }
 

@@ -18,25 +18,19 @@ open_requests! {
         store_id: StoreId,
         ;
         /// The stocktake's id, which makes retries idempotent. Without it, the cluster generates one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        stocktake_id: Option<StocktakeId>,
+        stocktake_id?: Option<StocktakeId>,
         /// Covers only these items.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = MAX_STOCKTAKE_ITEMS)))]
-        item_ids: Option<Vec<ItemId>>,
+        item_ids?: Option<Vec<ItemId>>,
         /// Covers only the items whose id starts with this text.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = model::MAX_ID_BYTES)))]
-        prefix: Option<String>,
+        prefix?: Option<String>,
         /// Covers only the items of this category, up to 10,000.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        category: Option<Reference>,
+        category?: Option<Reference>,
         /// A label, such as the aisle.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// Whether pages hide the book figures from those who count. The API still returns them.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        blind: bool,
+        blind?: bool,
     }
 
     /// The units of one item that were found in one place. It names the item by `itemId` or by `code`.
@@ -48,28 +42,22 @@ open_requests! {
         qty: u64,
         ;
         /// The item.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        item_id: Option<ItemId>,
+        item_id?: Option<ItemId>,
         /// A barcode of the item.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        code: Option<Code>,
+        code?: Option<Code>,
         /// Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        place: Option<Place>,
+        place?: Option<Place>,
         /// When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        occurred_at: Option<String>,
+        occurred_at?: Option<String>,
         /// Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction.
         #[serde(default)]
         #[cfg_attr(feature = "openapi", schemars(range(max = u32::MAX)))]
         revision: u32,
         /// Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        withdrawn: bool,
+        withdrawn?: bool,
         /// Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        accept_late: bool,
+        accept_late?: bool,
     }
 
     /// Says how far a device or a person is with counting.
@@ -80,8 +68,7 @@ open_requests! {
         status: CounterStatus,
         ;
         /// The name by which colleagues know it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<Reference>,
+        name?: Option<Reference>,
     }
 
     /// Posts a stocktake.
@@ -98,19 +85,16 @@ open_requests! {
         uncounted: Uncounted,
         ;
         /// If given, the request is refused unless this is still the stocktake's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// Posts although a counter is still `COUNTING`, which is otherwise refused with `version_conflict`.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        force: bool,
+        force?: bool,
     }
 
     /// Books the held items of a posted stocktake.
     LatePosting {
         ;
         /// If given, the request is refused unless this is still the stocktake's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

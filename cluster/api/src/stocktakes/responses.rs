@@ -50,31 +50,23 @@ open_responses! {
         /// Its progress.
         status: StocktakeStatus,
         /// Its label.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// The prefix of the items that it covers, if it has one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        prefix: Option<String>,
+        prefix?: Option<String>,
         /// The category that it covers, if it has one. Only reads have it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        category: Option<Reference>,
+        category?: Option<Reference>,
         /// True if pages hide the book figures from those who count.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        blind: bool,
+        blind?: bool,
         /// The number of items that it covers, if it lists them.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        scope_items: Option<u64>,
+        scope_items?: Option<u64>,
         /// When it was opened, in RFC 3339.
         opened_at: String,
         /// Who opened it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        opened_by: Option<Actor>,
+        opened_by?: Option<Actor>,
         /// When it was cancelled or its posting was complete, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        ended_at: Option<String>,
+        ended_at?: Option<String>,
         /// What posting does with uncounted rows. Absent before it is posted.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        uncounted: Option<Uncounted>,
+        uncounted?: Option<Uncounted>,
         /// The number of tallies that are not withdrawn.
         tallies: u64,
         /// The number of items that have such a tally.
@@ -84,23 +76,17 @@ open_responses! {
         /// The number of counts that could not be booked.
         failed_items: u64,
         /// Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        lines_removed: bool,
+        lines_removed?: bool,
         /// The run of its counts, which `holdfast undo` takes. Absent until one is booked, and on records from before release 0.4.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<RunId>,
+        run_id?: Option<RunId>,
         /// Who counts in it. Only reads of an open stocktake have it.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        counters: Vec<Counter>,
+        counters?: Vec<Counter>,
         /// Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        submitted: bool,
+        submitted?: bool,
         /// The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        held_items: Option<u64>,
+        held_items?: Option<u64>,
         /// A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
     }
 
     /// A device or a person that counts in a stocktake.
@@ -108,13 +94,11 @@ open_responses! {
         /// The caller's id.
         counter_id: CounterId,
         /// The name by which colleagues know it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<Reference>,
+        name?: Option<Reference>,
         /// How far it is.
         status: CounterStatus,
         /// Who sent its latest report.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        by: Option<Actor>,
+        by?: Option<Actor>,
         /// When that report arrived, in RFC 3339.
         at: String,
     }
@@ -135,40 +119,31 @@ open_responses! {
         /// The item.
         item_id: ItemId,
         /// Its name in the catalog.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// The sum of its tallies, or null if it has none.
         counted: Option<u64>,
         /// When its count occurs, in RFC 3339. Absent if it has no tally.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        counted_at: Option<String>,
+        counted_at?: Option<String>,
         /// The units on hand now.
         on_hand: i64,
         /// What the books had at the time of the count. Absent if the count is superseded or has failed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expected: Option<i64>,
+        expected?: Option<i64>,
         /// What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        variance: Option<i64>,
+        variance?: Option<i64>,
         /// `variance` at the item's cost when it was counted. Absent if it has none, or the caller's role sees no costs.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        variance_value: Option<crate::Money>,
+        variance_value?: Option<crate::Money>,
         /// The unit of its quantities, if they are not whole pieces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unit: Option<model::Unit>,
+        unit?: Option<model::Unit>,
         /// The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice.
         moved: i64,
         /// What posting did. Before that, it is present only if posting would not book the count.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        result: Option<LineResult>,
+        result?: Option<LineResult>,
         /// The sequence number of the booked count.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        seq: Option<u64>,
+        seq?: Option<u64>,
         /// Its tallies that are not withdrawn, oldest first.
         tallies: Vec<Tally>,
         /// Whether it has late tallies that wait to be posted. Absent if not.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        held: bool,
+        held?: bool,
     }
 
     /// The units of an item that were found in one place.
@@ -178,15 +153,13 @@ open_responses! {
         /// The units.
         qty: u64,
         /// Where they were found.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        place: Option<Place>,
+        place?: Option<Place>,
         /// When they were counted, in RFC 3339.
         occurred_at: String,
         /// The caller's revision.
         revision: u32,
         /// Who sent it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        by: Option<Actor>,
+        by?: Option<Actor>,
     }
 
     /// One page of stocktakes.

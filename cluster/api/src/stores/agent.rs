@@ -19,24 +19,18 @@ open_responses! {
     #[derive(Default)]
     AgentReport {
         /// The agent's release.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<Reference>,
+        version?: Option<Reference>,
         /// A hash of its settings, which is equal for stores that are set up alike.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        settings_hash: Option<Reference>,
+        settings_hash?: Option<Reference>,
         /// Whether it writes balances to its till. Absent for an agent without write-back.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        mode: Option<WriteBackMode>,
+        mode?: Option<WriteBackMode>,
         /// Why its mode is `PAUSED`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        pause_reason: Option<Reference>,
+        pause_reason?: Option<Reference>,
         /// Its last comparison of the till's stock with the balances. Absent if it has none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        comparison: Option<TillComparison>,
+        comparison?: Option<TillComparison>,
         /// How long the store must agree with its till in shadow mode before it is ready to cut over.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::MAX_SILENT_AFTER_SECONDS)))]
-        ready_after_seconds: Option<u64>,
+        ready_after_seconds?: Option<u64>,
     }
 
     /// A comparison of a till's stock with the store's balances.
@@ -49,8 +43,7 @@ open_responses! {
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
         differing_rows: u64,
         /// The largest differences, largest first. The cluster keeps ten.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        largest: Vec<TillDifference>,
+        largest?: Vec<TillDifference>,
     }
 
     /// An item whose stock in the till is not its balance. The quantities are decimal numbers in the till's unit.
@@ -58,11 +51,9 @@ open_responses! {
         /// The item, or the till's name for it.
         item_id: Reference,
         /// The till's stock. Absent if the till lacks the item.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        till: Option<Reference>,
+        till?: Option<Reference>,
         /// The balance. Absent if the store has no row for the item.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        holdfast: Option<Reference>,
+        holdfast?: Option<Reference>,
     }
 }
 

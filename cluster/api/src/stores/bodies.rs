@@ -27,26 +27,20 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
         backlog: u64,
         /// The age of `completeThrough` at which the store becomes silent. The default is 180.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = MAX_SILENT_AFTER_SECONDS)))]
-        silent_after_seconds: Option<u64>,
+        silent_after_seconds?: Option<u64>,
         /// An id of the sending process, by which the cluster notices two agents for one store.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        agent_id: Option<Reference>,
+        agent_id?: Option<Reference>,
         /// How far the sender has delivered its events, in its own terms. A restored cluster reports the last checkpoint in its
         /// history, so only later events need to be sent again.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        checkpoint: Option<Reference>,
+        checkpoint?: Option<Reference>,
         /// What needs an operator in the store, such as an export that has stopped.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        warning: Option<Reference>,
+        warning?: Option<Reference>,
         /// What the agent reports about itself and its till.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        agent: Option<AgentReport>,
+        agent?: Option<AgentReport>,
         /// The store's `unexplained_stock` and `write_back_paused` notices whose cause is over.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = MAX_CLOSED_NOTICES)))]
-        closed_notices: Vec<DeadLetterId>,
+        closed_notices?: Vec<DeadLetterId>,
     }
 }
 
@@ -56,20 +50,15 @@ open_responses! {
         /// The store.
         store_id: StoreId,
         /// In reads only: the name that people know it by.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<model::ItemName>,
+        name?: Option<model::ItemName>,
         /// In reads only: the state that it is in now. Absent if it has no record, in which case it is open.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<model::TradingState>,
+        trading_state?: Option<model::TradingState>,
         /// In reads only: the start of its current or next pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_from: Option<String>,
+        paused_from?: Option<String>,
         /// In reads only: the end of that pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_until: Option<String>,
+        paused_until?: Option<String>,
         /// In reads only: a number that changes with its record, for `ifVersion`. Absent if it has none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
         /// Whether the store sends heartbeats. One that does not is never silent.
         monitored: bool,
         /// Whether the store's events are overdue, so that it may have less stock than the cluster believes.
@@ -77,48 +66,34 @@ open_responses! {
         /// Whether the heartbeats of several agents alternate.
         duplicate_agents: bool,
         /// When the store became silent, in RFC 3339. Absent while it is live.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        silent_since: Option<String>,
+        silent_since?: Option<String>,
         /// The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        complete_through: Option<String>,
+        complete_through?: Option<String>,
         /// The number of undelivered events in its last heartbeat. Absent unless it is monitored.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        backlog: Option<u64>,
+        backlog?: Option<u64>,
         /// The limit in its last heartbeat. Absent unless it is monitored.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        silent_after_seconds: Option<u64>,
+        silent_after_seconds?: Option<u64>,
         /// When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        last_heartbeat_at: Option<String>,
+        last_heartbeat_at?: Option<String>,
         /// The last four processes that sent heartbeats, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        agents: Vec<StoreAgent>,
+        agents?: Vec<StoreAgent>,
         /// The last ten silences that are over, oldest first. Absent if there are none.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        silences: Vec<Silence>,
+        silences?: Vec<Silence>,
         /// In `GET /stores/{storeId}` only: the state of the cluster at the time of the read.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cluster: Option<ClusterPosition>,
+        cluster?: Option<ClusterPosition>,
         /// In `GET /stores/{storeId}` only: the last checkpoint that a heartbeat has stated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        checkpoint: Option<Reference>,
+        checkpoint?: Option<Reference>,
         /// In reads only: the warning in its last heartbeat. The store may lack events even though it is live.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        warning: Option<Reference>,
+        warning?: Option<Reference>,
         /// In reads only: what its agent reported about itself and its till in the last heartbeat.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        agent: Option<AgentReport>,
+        agent?: Option<AgentReport>,
         /// In reads only: since when the till's stock has equalled the balances, in RFC 3339. Absent unless it does now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        agrees_since: Option<String>,
+        agrees_since?: Option<String>,
         /// In reads only: true if the store has agreed in shadow mode for its agent's `readyAfterSeconds`, and has no silence,
         /// warning, second agent or dead letter.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        ready_to_cut_over: bool,
+        ready_to_cut_over?: bool,
         /// In reads only: true if an operator has paused its write-back. `agent.mode` shows whether the agent has complied.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        write_back_paused: bool,
+        write_back_paused?: bool,
     }
 
     /// A process that has sent heartbeats for a store.

@@ -310,12 +310,14 @@ impl ReportedEvent {
         let Self { event_id, occurred_at, kind, as_of_seq, reason, reference, .. } = self;
         let (event_id, occurred_at) = (Some(event_id), Some(occurred_at));
         match kind.as_str() {
-            "SALE" => Sale { qty: qty?, reason, reference, event_id, occurred_at }.into_command(store, item),
-            "COUNT" => Count { counted: counted?, as_of_seq, reason, reference, event_id, occurred_at }
+            "SALE" => {
+                Sale { reason, reference, event_id, occurred_at, ..Sale::new(qty?) }.into_command(store, item)
+            }
+            "COUNT" => Count { as_of_seq, reason, reference, event_id, occurred_at, ..Count::new(counted?) }
                 .into_command(store, item),
             _ => {
                 let kind = if kind == "RETURN" { kind } else { "DELIVERY".to_owned() };
-                Receive { qty: qty?, kind, reason, reference, event_id, occurred_at }
+                Receive { kind, reason, reference, event_id, occurred_at, ..Receive::new(qty?) }
                     .into_command(store, item)
             }
         }

@@ -17,8 +17,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         name: Option<Option<ItemName>>,
         /// The new state, which also removes the times of an earlier pause. With times, `PAUSED` applies only between them.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        trading_state: Option<TradingState>,
+        trading_state?: Option<TradingState>,
         /// When a pause begins, in RFC 3339. A closed store has no pause.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
@@ -28,8 +27,7 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         paused_until: Option<Option<String>>,
         /// If set, the request is refused with `version_conflict` unless the record has this `version`, or with 0 does not exist.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 
@@ -39,16 +37,13 @@ open_responses! {
         /// The store.
         store_id: StoreId,
         /// The name that people know it by, if it has one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        name: Option<ItemName>,
+        name?: Option<ItemName>,
         /// The state that it is in now.
         trading_state: TradingState,
         /// The start of its current or next pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_from: Option<String>,
+        paused_from?: Option<String>,
         /// The end of that pause, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        paused_until: Option<String>,
+        paused_until?: Option<String>,
     }
 
     /// One page of the chain's stores.
@@ -66,11 +61,9 @@ open_responses! {
         /// Its status.
         status: String,
         /// Its reference.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<String>,
+        reference?: Option<String>,
         /// Why its units are still there, if the store is closed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<StayReason>,
+        reason?: Option<StayReason>,
         /// Its open units in the store.
         lines: Vec<OpenUnits>,
     }

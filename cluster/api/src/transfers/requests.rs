@@ -23,51 +23,38 @@ open_requests! {
         qty: Quantity,
         ;
         /// The source store, whose stock the transfer takes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from_store_id: Option<StoreId>,
+        from_store_id?: Option<StoreId>,
         /// The name of the supplier of a delivery.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        supplier: Option<Reference>,
+        supplier?: Option<Reference>,
         /// When the goods are expected, in RFC 3339. Passing this time never makes stock arrive.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        expected_at: Option<String>,
+        expected_at?: Option<String>,
         /// Whether the goods of a transfer between stores arrive in the same step.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        at_once: bool,
+        at_once?: bool,
         /// The caller's id for the transfer, which makes retries idempotent. Without it, one is generated.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        transfer_id: Option<TransferId>,
+        transfer_id?: Option<TransferId>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// The business document behind the transfer, such as a purchase order.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// A block whose units are shipped. They are not incoming, and arrive in a new block.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from_block_id: Option<HoldId>,
+        from_block_id?: Option<HoldId>,
         /// Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        requested: bool,
+        requested?: bool,
     }
 
     /// Ships the goods of a requested transfer.
     RequestShipment {
         ;
         /// The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
-        qty: Option<u64>,
+        qty?: Option<u64>,
         /// When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this is still the transfer's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Records the receipt of a transfer at its destination.
@@ -75,24 +62,18 @@ open_requests! {
     TransferReceipt {
         ;
         /// The quantity received. Defaults to everything still in transit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<Quantity>,
+        qty?: Option<Quantity>,
         /// When the goods arrived, in RFC 3339. A time before `shippedAt` is refused.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
         /// this reporter has yet to report.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_open_qty: Option<u64>,
+        if_open_qty?: Option<u64>,
         /// Whether `qty` may exceed what is in transit. All of it is booked.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        allow_excess: bool,
+        allow_excess?: bool,
         /// The reporting system. Goods that several of them report count once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<Reporter>,
+        reporter?: Option<Reporter>,
         /// If given, the request is refused unless this is still the transfer's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required.
@@ -103,11 +84,9 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         expected_at: Option<Option<String>>,
         /// The new total of a supplier's delivery, which includes the units that have arrived.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty: Option<Quantity>,
+        qty?: Option<Quantity>,
         /// If given, the request is refused unless this is still the transfer's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 
     /// Closes a transfer whose remaining units will not arrive.
@@ -117,14 +96,11 @@ open_requests! {
         reason: Reason,
         ;
         /// If given, the request is refused unless this many units are in transit.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_open_qty: Option<u64>,
+        if_open_qty?: Option<u64>,
         /// If given, the request is refused unless this is still the transfer's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
         /// When the units were found to be missing, in RFC 3339. It dates the loss.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
     }
 
     /// Cancels a transfer.
@@ -132,14 +108,11 @@ open_requests! {
     TransferCancellation {
         ;
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// When the goods were back in the source store, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<Timestamp>,
+        occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this is still the transfer's `version`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        if_version: Option<u64>,
+        if_version?: Option<u64>,
     }
 }
 

@@ -32,42 +32,31 @@ open_responses! {
         returned: u64,
         /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped.
         /// Absent for any other transfer between stores.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        kind: Option<String>,
+        kind?: Option<String>,
         /// The name of a delivery's supplier.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        supplier: Option<String>,
+        supplier?: Option<String>,
         /// When the goods are expected, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expected_at: Option<String>,
+        expected_at?: Option<String>,
         /// When the goods left the source store, in RFC 3339. Absent if that was before model version 11.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        shipped_at: Option<String>,
+        shipped_at?: Option<String>,
         /// The block that the goods were shipped from. They are then not incoming.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from_block_id: Option<String>,
+        from_block_id?: Option<String>,
         /// For goods from a block, the `holdId` of the block that their latest arrival created.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        block_id: Option<String>,
+        block_id?: Option<String>,
         /// The part of `received` that arrived beyond `qty`. Absent if there is none.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        excess: Option<u64>,
+        excess?: Option<u64>,
         /// The reference with which it was created. If that was before release 0.4, it is present only in a list
         /// with `withReference`, while the ledger has it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<String>,
+        reference?: Option<String>,
         /// A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        version: Option<u64>,
+        version?: Option<u64>,
         /// The quantity that was requested, if the transfer began as a request.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        requested_qty: Option<u64>,
+        requested_qty?: Option<u64>,
         /// The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none.
         #[serde(default, skip_serializing_if = "ReportedTotals::is_empty")]
         reported: ReportedTotals,
         /// When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        created_at: Option<String>,
+        created_at?: Option<String>,
     }
 }
 
@@ -81,8 +70,7 @@ open_responses! {
         /// The quantity that is still in transit.
         qty: u64,
         /// When the goods are expected, in RFC 3339.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        expected_at: Option<String>,
+        expected_at?: Option<String>,
     }
 
     /// One page of transfers and expected deliveries.

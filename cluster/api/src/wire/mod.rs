@@ -10,8 +10,7 @@ pub mod reported;
 pub mod route;
 pub mod time;
 
-/// Keeps a member that is 0 out of a body, which an older node would refuse.
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
-pub const fn is_zero(value: &u64) -> bool {
-    *value == 0
+/// Whether a field may be left out of its body.
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }

@@ -76,14 +76,9 @@ async fn count_opening(to: Destination<'_>, item: &ItemId, failed_at: UtcMillis)
     };
     // An empty row was made to take the events, unless an import has stated its balance.
     let Some(created) = created.filter(|it| it.qty > 0 || it.run_id.is_some()) else { return Ok(()) };
-    let count = Count {
-        counted: created.qty.unsigned_abs(),
-        as_of_seq: Some(created.seq),
-        reason: Reason::new("the opening stock includes earlier dead letters").ok(),
-        reference: None,
-        event_id: None,
-        occurred_at: None,
-    };
+    let mut count = Count::new(created.qty.unsigned_abs());
+    count.as_of_seq = Some(created.seq);
+    count.reason = Reason::new("the opening stock includes earlier dead letters").ok();
     to.client.count(to.store, item, &count).await.map(drop)
 }
 

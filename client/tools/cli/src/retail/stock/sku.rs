@@ -244,7 +244,7 @@ impl Sku {
                 return list(client, out, store, item, query).await;
             }
             Self::Create(RowArgs { store, item, rest: Opening(available) }) => {
-                client.create_sku(&NewSku { store_id: store, item_id: item, available }).await?
+                client.create_sku(&NewSku::new(store, item, available)).await?
             }
             Self::Get(row) => {
                 let (row, off_sale) =
@@ -264,7 +264,9 @@ impl Sku {
             }
             Self::Count { row, as_of_seq, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;
-                let body = Count { counted: row.rest.0, as_of_seq, reason, reference, event_id, occurred_at };
+                let mut body = Count::new(row.rest.0);
+                (body.as_of_seq, body.reason, body.reference) = (as_of_seq, reason, reference);
+                (body.event_id, body.occurred_at) = (event_id, occurred_at);
                 client.count(&row.store, &row.item, &body).await?
             }
             Self::Sale { row, order_reference, by, meaning, about } => {
@@ -280,7 +282,8 @@ impl Sku {
             }
             Self::Receive { row, r#return, by, meaning, about } => {
                 let kind = if r#return { "RETURN" } else { "DELIVERY" }.to_owned();
-                let mut body = NewReceipt::new(row.rest.0, kind);
+                let mut body = NewReceipt::new(row.rest.0);
+                body.kind = kind;
                 body.reason = about.reason;
                 body.reference = about.reference;
                 body.event_id = about.event_id;

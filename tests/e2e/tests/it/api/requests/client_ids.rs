@@ -18,7 +18,7 @@ async fn the_sdk_encodes_ids_in_every_path_and_query() {
     let reserve: Reserve = serde_json::from_value(json!({"qty": 2})).unwrap();
     for id in ids() {
         let (store, item) = (StoreId::new(&id).unwrap(), ItemId::new(&id).unwrap());
-        let new_row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 10 };
+        let new_row = NewSku::new(store.clone(), item.clone(), 10);
         direct.create_sku(&new_row).await.unwrap();
         for client in [direct.clone(), direct.with_coalescing()] {
             client.adjust_row(&store, &item, &adjust).await.unwrap();

@@ -250,14 +250,7 @@ impl Shop {
         let client = self.cluster.with_key(&unique("count"))?;
         let mut corrections = self.shelves.lock_row(row).await;
         let counted = self.shelves.get(row).present().max(0).unsigned_abs();
-        let body = Count {
-            counted,
-            as_of_seq: None,
-            reason: None,
-            reference: None,
-            event_id: None,
-            occurred_at: None,
-        };
+        let body = Count::new(counted);
         let after = with_retries(|| client.count(&row.0, &row.1, &body)).await?;
         let mut tally = self.tally.lock();
         tally.counts += 1;

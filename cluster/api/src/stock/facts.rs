@@ -1,11 +1,21 @@
-//! New rows, counts, sales and receipts with a run or a reporter. Each extends a released body, which cannot gain a field.
+//! Request bodies that create a row or record a count, a sale or a receipt, and their conversion into commands.
 
 use holdfast_model::{
-    Command, EventId, ItemId, QtyCounts, Quantity, Reason, Reference, Reporter, RunId, StoreId,
+    Command, Event, EventId, Fact, FactKind, ItemId, Occurred, QtyCounts, Quantity, Reason, ReceiptKind,
+    Reference, Reporter, RunId, Seq, StoreId, UtcMillis,
 };
 
-use super::requests::{Count, NewSku, Receive, Sale, delivery};
 use crate::wire::macros::open_requests;
+use crate::wire::time::Timestamp;
+
+/// The name of [`NewRow`] in the HTTP API.
+pub type NewSku = NewRow;
+/// The name of [`NewCount`] in the HTTP API.
+pub type Count = NewCount;
+/// The name of [`NewSale`] in the HTTP API.
+pub type Sale = NewSale;
+/// The name of [`NewReceipt`] in the HTTP API.
+pub type Receive = NewReceipt;
 
 open_requests! {
     /// Creates a stock row.
@@ -20,8 +30,7 @@ open_requests! {
         available: u64,
         ;
         /// The import that this request belongs to. A retry may name another.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<RunId>,
+        run_id?: Option<RunId>,
     }
 
     /// Records a physical stock count.
@@ -33,35 +42,26 @@ open_requests! {
         ;
         /// The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
         /// treated as happening after the count.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        as_of_seq: Option<u64>,
+        as_of_seq?: Option<u64>,
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// An external reference, such as a document number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<EventId>,
+        event_id?: Option<EventId>,
         /// When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        occurred_at: Option<String>,
+        occurred_at?: Option<String>,
         /// The import that this request belongs to. A retry may name another.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<RunId>,
+        run_id?: Option<RunId>,
         /// Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        book_entry: bool,
+        book_entry?: bool,
         /// In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
         /// and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        last_seen_seq: Option<u64>,
+        last_seen_seq?: Option<u64>,
         /// How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`.
-        #[serde(default, skip_serializing_if = "crate::wire::is_zero")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
-        deficit: u64,
+        deficit?: u64,
     }
 
     /// Records a sale that has already happened.
@@ -71,27 +71,20 @@ open_requests! {
         qty: Quantity,
         ;
         /// A free-text note, such as why or where the sale happened.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// An external reference, such as a document number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<EventId>,
+        event_id?: Option<EventId>,
         /// When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        occurred_at: Option<String>,
+        occurred_at?: Option<String>,
         /// The reporting system. Goods that several of them report count once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<Reporter>,
+        reporter?: Option<Reporter>,
         /// The reference or id of the order whose goods were rung up. It need not exist yet.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_reference: Option<Reference>,
+        order_reference?: Option<Reference>,
         /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty_counts: Option<QtyCounts>,
+        qty_counts?: Option<QtyCounts>,
     }
 
     /// Records a receipt of goods.
@@ -99,33 +92,26 @@ open_requests! {
     NewReceipt {
         /// The quantity received.
         qty: Quantity,
+        ;
         /// `DELIVERY` (the default) or `RETURN`.
         #[serde(default = "delivery")]
         #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["DELIVERY", "RETURN"])))]
-        kind: String,
-        ;
+        kind: String = delivery(),
         /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<Reason>,
+        reason?: Option<Reason>,
         /// An external reference, such as a document number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<Reference>,
+        reference?: Option<Reference>,
         /// The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<EventId>,
+        event_id?: Option<EventId>,
         /// When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
-        occurred_at: Option<String>,
+        occurred_at?: Option<String>,
         /// The import that this request belongs to. A retry may name another.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        run_id: Option<RunId>,
+        run_id?: Option<RunId>,
         /// The reporting system. Goods that several of them report count once.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reporter: Option<Reporter>,
+        reporter?: Option<Reporter>,
         /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        qty_counts: Option<QtyCounts>,
+        qty_counts?: Option<QtyCounts>,
     }
 }
 
@@ -133,17 +119,17 @@ impl NewRow {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self) -> Command {
-        NewSku::new(self.store_id, self.item_id, self.available)
-            .into_command()
+        Command::CreateSku { store: self.store_id, item: self.item_id, opening: self.available }
             .with_tagged(|tagged| tagged.run = self.run_id)
     }
 }
 
 impl NewCount {
-    /// Converts the body into its command.
+    /// Converts the body into its command. If the count was taken in the past, the leader later attaches the row's history from the
+    /// ledger.
     ///
     /// # Errors
-    /// As [`Count::into_command`], or if it has fields that exclude each other.
+    /// If `occurredAt` is not RFC 3339, `eventId` is given without it, or the body has fields that exclude each other.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         if self.as_of_seq.is_some() && self.last_seen_seq.is_some() {
             return Err("a count takes either asOfSeq or lastSeenSeq, not both".to_owned());
@@ -151,10 +137,10 @@ impl NewCount {
         if self.deficit > 0 && (!self.book_entry || self.counted > 0 || self.event_id.is_some()) {
             return Err("a deficit needs bookEntry, a counted of 0 and no eventId".to_owned());
         }
-        let Self { counted, reason, reference, event_id, occurred_at, .. } = self;
-        let as_of_seq = self.as_of_seq.or(self.last_seen_seq);
-        let count = Count { counted, as_of_seq, reason, reference, event_id, occurred_at };
-        Ok(count.into_command(store, item)?.with_tagged(|tagged| {
+        let as_of_seq = self.as_of_seq.or(self.last_seen_seq).map(Seq);
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        let fact = Fact::new(store, item, FactKind::Count { counted: self.counted, as_of_seq }, occurred);
+        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
             (tagged.run, tagged.book_entry) = (self.run_id, self.book_entry);
             tagged.seq_is_last_seen = self.last_seen_seq.is_some();
             tagged.deficit = self.deficit;
@@ -166,15 +152,14 @@ impl NewSale {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// As [`Sale::into_command`].
+    /// If `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let Self { qty, reason, reference, event_id, occurred_at, reporter, order_reference, qty_counts } =
-            self;
-        let sale = Sale { qty, reason, reference, event_id, occurred_at };
-        Ok(sale.into_command(store, item)?.with_tagged(|tagged| {
-            tagged.reporter = reporter;
-            tagged.qty_counts = qty_counts;
-            tagged.order_reference = order_reference;
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        let fact = Fact::new(store, item, FactKind::Sale(self.qty), occurred);
+        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
+            tagged.reporter = self.reporter;
+            tagged.qty_counts = self.qty_counts;
+            tagged.order_reference = self.order_reference;
         }))
     }
 }
@@ -183,14 +168,56 @@ impl NewReceipt {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// As [`Receive::into_command`].
+    /// If the kind is unknown, `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let Self { qty, kind, reason, reference, event_id, occurred_at, run_id, reporter, qty_counts } = self;
-        let receipt = Receive { qty, kind, reason, reference, event_id, occurred_at };
-        Ok(receipt.into_command(store, item)?.with_tagged(|tagged| {
-            tagged.run = run_id;
-            tagged.reporter = reporter;
-            tagged.qty_counts = qty_counts;
+        let kind = match self.kind.as_str() {
+            "DELIVERY" => ReceiptKind::Delivery,
+            "RETURN" => ReceiptKind::Return,
+            other => return Err(format!("kind must be DELIVERY or RETURN, got {other:?}")),
+        };
+        // With an event id, the command is otherwise that of a store's event.
+        let may_pair = kind == ReceiptKind::Delivery && self.event_id.is_some() && self.reference.is_some();
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        let fact = Fact::new(store, item, FactKind::Receipt(self.qty, kind), occurred);
+        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
+            tagged.row_receipt = may_pair;
+            tagged.run = self.run_id;
+            tagged.reporter = self.reporter;
+            tagged.qty_counts = self.qty_counts;
         }))
     }
+}
+
+fn delivery() -> String {
+    "DELIVERY".to_owned()
+}
+
+/// Builds an event from a body's `eventId` and `occurredAt`, or returns `None` if both are absent.
+///
+/// # Errors
+/// Fails if only one of the two is given, or if the time is not RFC 3339.
+pub fn event(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Option<Event>, String> {
+    match (id, occurred_at) {
+        (None, None) => Ok(None),
+        (Some(id), Some(text)) => Ok(Some(Event { id, occurred_at: parse_occurred_at(text)? })),
+        _ => Err("eventId and occurredAt go together".to_owned()),
+    }
+}
+
+fn parse_occurred_at(text: &str) -> Result<UtcMillis, String> {
+    text.parse().map(Timestamp::get)
+}
+
+fn occurred(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Occurred, String> {
+    match (id, occurred_at.map(parse_occurred_at).transpose()?) {
+        (None, None) => Ok(Occurred::Unstated),
+        (None, Some(at)) => Ok(Occurred::At(at)),
+        (Some(id), Some(occurred_at)) => Ok(Occurred::Event(Event { id, occurred_at })),
+        (Some(_), None) => Err("eventId needs occurredAt".to_owned()),
+    }
+}
+
+fn fact_command(mut fact: Fact, reason: Option<Reason>, reference: Option<Reference>) -> Command {
+    (fact.reason, fact.reference) = (reason, reference);
+    fact.into_command()
 }
