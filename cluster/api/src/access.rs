@@ -151,10 +151,10 @@ mod tests {
 
     #[test]
     fn routes_match_by_method_and_path_and_unlisted_ones_require_admin() {
-        let (access, store) = find(NODE, "POST", "/inventory/S1/items/A/reserve");
+        let (access, store) = find(&NODE, "POST", "/inventory/S1/items/A/reserve");
         assert_eq!((access.need, store), (SELL, Some("S1")));
-        assert_eq!(find(NODE, "HEAD", "/inventory/S1/items").0.need, READ);
-        assert_eq!(find(NODE, "GET", "/livez").0.need, Need::Nothing);
+        assert_eq!(find(&NODE, "HEAD", "/inventory/S1/items").0.need, READ);
+        assert_eq!(find(&NODE, "GET", "/livez").0.need, Need::Nothing);
         for (method, path) in [
             ("GET", "/nothing"),
             ("PATCH", "/livez"),
@@ -162,13 +162,13 @@ mod tests {
             ("GET", "//livez"),
             ("GET", "/inventory//items"),
         ] {
-            assert_eq!(find(NODE, method, path).0.need, ADMIN, "{method} {path}");
+            assert_eq!(find(&NODE, method, path).0.need, ADMIN, "{method} {path}");
         }
     }
 
     #[test]
     fn no_route_is_listed_twice() {
-        for table in [NODE, SYNC] {
+        for table in [&NODE, &SYNC] {
             for (place, one) in table.iter().enumerate() {
                 let again = table[place + 1..]
                     .iter()
@@ -185,7 +185,7 @@ mod tests {
         let till = Judged { name: &name, roles: Roles::of(&[Role::Sell]).unwrap(), stores: Some(&stores) };
         let may_read = |segment: &str| {
             let path = format!("/inventory/{segment}/items");
-            let (access, store) = find(NODE, "GET", &path);
+            let (access, store) = find(&NODE, "GET", &path);
             till.may(access, store, &[]).is_ok()
         };
         for segment in ["K%C3%B6ln", "Ko%CC%88ln", "A%2FB", "A%2fB", "3%25"] {
@@ -201,7 +201,7 @@ mod tests {
         let (name, stores) = (Actor::new("till").unwrap(), [StoreId::new("S1").unwrap()]);
         let till = Judged { name: &name, roles: Roles::of(&[Role::Sell]).unwrap(), stores: Some(&stores) };
         let is_allowed = |method: &str, path: &str, parameters: &[(&str, &str)]| {
-            let (access, store) = find(NODE, method, path);
+            let (access, store) = find(&NODE, method, path);
             let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
             till.may(access, store, &parameters.iter().map(own).collect::<Vec<_>>()).is_ok()
         };

@@ -14,7 +14,7 @@ pub use crate::stores::routes::openapi::describe_stores;
 
 use crate::openapi::Document;
 use crate::routes::DocumentRoute;
-use crate::{batch, cluster, holds, ledger, stock, stocktakes, stores, transfers};
+use crate::{batch, cluster, ledger, stock, stocktakes, stores, transfers};
 
 /// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
@@ -27,16 +27,14 @@ pub fn node() -> Document {
     describe_stock(&mut document);
     describe_holds_of_a_row(&mut document);
     describe_holds(&mut document);
-    holds::routes::openapi::describe_blocks(&mut document);
+    document.tag("Blocks");
+    crate::writes::blocks(&mut document);
     transfers::routes::openapi::describe_transfers(&mut document);
     stocktakes::routes::openapi::describe_stocktakes(&mut document);
     describe_availability(&mut document);
     stock::routes::openapi::describe_groups(&mut document);
     describe_catalog(&mut document);
-    crate::catalog::routes::openapi::describe_stop_sales(&mut document);
     describe_stores(&mut document);
-    stores::routes::openapi::describe_store_list(&mut document);
-    stores::routes::openapi::describe_write_back(&mut document);
     stores::routes::openapi::describe_store_records(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);

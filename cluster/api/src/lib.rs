@@ -1,10 +1,11 @@
 //! The HTTP contract: routes, request and response bodies, headers and error codes. The node, the services and the SDK all
 //! compile against it. This crate does no I/O.
 //!
-//! Each resource has a folder with its request and response bodies, and a `routes.rs` with its routes, batch operations and OpenAPI
-//! text. The folders build on `wire` and `problem`. Every body is exported from the crate's root.
+//! Each resource has a folder with its request and response bodies, a `writes.rs` that declares its write routes, and a `routes.rs`
+//! with its other routes. The folders build on `wire` and `problem`. Every body is exported from the crate's root.
 
 pub mod access;
+pub mod audit_log;
 mod batch;
 mod catalog;
 mod cluster;
@@ -27,6 +28,7 @@ mod sync;
 mod tests;
 mod transfers;
 mod wire;
+pub mod writes;
 
 use std::time::Duration;
 

@@ -4,9 +4,10 @@
 use holdfast_model::{RoleName, Roles};
 
 use crate::routes::{
-    Access, AvailabilityRoute, BatchRoute, BlockRoute, CatalogRoute, DlqRoute, EventRoute, KeyRoute,
-    RegistryRoute, ReversalRoute, StockRoute, StocktakeRoute, StoreRoute, TransferRoute, ViewRoute,
+    Access, AvailabilityRoute, BatchRoute, CatalogRoute, DlqRoute, EventRoute, KeyRoute, RegistryRoute,
+    StockRoute, StoreRoute, ViewRoute,
 };
+use crate::writes;
 
 /// What every role allows. The sync service has the same paths.
 const BROWSE: &[Access] = &[
@@ -15,8 +16,8 @@ const BROWSE: &[Access] = &[
     CatalogRoute::List.access(),
     CatalogRoute::Get.access(),
     CatalogRoute::ScaleLabels.access(),
-    crate::routes::CategoryRoute::List.access(),
-    crate::routes::StopSaleRoute::OffSale.access(),
+    CatalogRoute::Categories.access(),
+    CatalogRoute::OffSale.access(),
 ];
 
 const TILL: &[Access] = &[
@@ -26,9 +27,9 @@ const TILL: &[Access] = &[
     ViewRoute::Row.access(),
     ViewRoute::Rows.access(),
     StoreRoute::Get.access(),
-    StoreRoute::Heartbeat.access(),
-    StockRoute::Sale.access(),
-    StockRoute::Receive.access(),
+    writes::HEARTBEAT.access(),
+    writes::RECORD_SALE.access(),
+    writes::RECEIVE.access(),
     EventRoute::Submit.access(),
     BatchRoute::Commands.access(),
     BatchRoute::Calls.access(),
@@ -36,22 +37,22 @@ const TILL: &[Access] = &[
 
 /// What `floor` allows besides the routes of `read`, which include batches and the tasks on orders.
 const FLOOR: &[Access] = &[
-    StockRoute::Create.access(),
-    StockRoute::Adjust.access(),
-    StockRoute::Count.access(),
-    StockRoute::Receive.access(),
+    writes::CREATE_SKU.access(),
+    writes::ADJUST.access(),
+    writes::COUNT.access(),
+    writes::RECEIVE.access(),
     EventRoute::Submit.access(),
-    BlockRoute::Create.access(),
-    BlockRoute::Release.access(),
-    BlockRoute::WriteOff.access(),
-    TransferRoute::Create.access(),
-    TransferRoute::Receive.access(),
-    TransferRoute::Close.access(),
-    crate::routes::TransferRequestRoute::Ship.access(),
-    StocktakeRoute::Open.access(),
-    StocktakeRoute::Tally.access(),
-    StocktakeRoute::Counter.access(),
-    ReversalRoute::Reverse.access(),
+    writes::CREATE_BLOCK.access(),
+    writes::RELEASE_BLOCK.access(),
+    writes::WRITE_OFF.access(),
+    writes::CREATE_TRANSFER.access(),
+    writes::RECEIVE_TRANSFER.access(),
+    writes::CLOSE_TRANSFER.access(),
+    writes::SHIP_TRANSFER.access(),
+    writes::OPEN_STOCKTAKE.access(),
+    writes::ADD_TALLIES.access(),
+    writes::REPORT_COUNTER.access(),
+    writes::REVERSE_MOVEMENT.access(),
     RegistryRoute::ListLetters.access(),
     RegistryRoute::GroupLetters.access(),
     DlqRoute::List.access(),

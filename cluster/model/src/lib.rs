@@ -46,6 +46,7 @@ mod version;
 mod wire;
 
 pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
+pub use apply::explanation::{Advice, Explanation, Explanations, RefusalCause, StoppedItem};
 pub use assertions::suspend_assertions;
 pub use audit::compact::RowSlot;
 pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};

@@ -32,7 +32,7 @@ use crate::losses::Losses;
 pub use crate::promises::PromisedLines;
 use crate::promises::Promises;
 pub use crate::store_day::StoreDay;
-pub use crate::store_flow::{StoreFlow, entry_or_blank};
+pub use crate::store_flow::StoreFlow;
 pub use crate::totals::ReportBuilder;
 use crate::totals::Totals;
 pub use crate::zone::Zone;

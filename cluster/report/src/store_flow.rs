@@ -4,24 +4,12 @@
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
-use holdfast_model::{
-    CatalogItem, Inventory, ItemId, Movement, Reference, Seq, StoreId, UtcMillis, is_same_name,
-};
+use holdfast_api::entry_or_blank;
+use holdfast_model::{Inventory, ItemId, Movement, Reference, Seq, StoreId, UtcMillis, is_same_name};
 
 use crate::Lookup;
 use crate::item_books::{ItemBooks, ItemPeriod};
 use crate::item_flow::{ItemFlow, destination, may_reach};
-
-/// The entry of an item, or of the one that it was merged into. A deleted one still has its past costs.
-#[must_use]
-pub fn entry_or_blank(inventory: &Inventory, item: &ItemId) -> CatalogItem {
-    let item = inventory.final_id(item);
-    inventory.catalog_item(item).unwrap_or_else(|| {
-        let mut blank = CatalogItem::new(item.clone());
-        blank.tagged = inventory.item_tags(item).clone();
-        blank
-    })
-}
 
 struct LoadedItem {
     /// The position in the store at which the next item is loaded.

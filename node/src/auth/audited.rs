@@ -7,14 +7,14 @@ use std::time::Duration;
 use axum::http::Method;
 use axum::http::request::Parts;
 use axum::response::Response;
+use holdfast_api::audit_log::{Change, MAX_IDS_PER_LINE};
 use holdfast_api::{MAX_DETAIL_BYTES, shorten};
 use holdfast_model::{Actor, Reply, Request};
 use holdfast_replica::Replica;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::changes::{Change, MAX_IDS_PER_LINE};
-use super::{Principal, needs_admin};
+use super::{Principal, changes, needs_admin};
 
 /// Repeated reads of the same secrets by one caller are logged once per interval, because the sync service polls them every few
 /// seconds.
@@ -51,8 +51,9 @@ impl Audited {
 
     /// Starts auditing a request if any of its commands belongs in the audit log.
     pub fn of_commands(parts: &Parts, requests: &[Request], replica: &Replica) -> Option<Self> {
-        let describe =
-            |(position, request): (usize, &Request)| Some((position, Change::of(&request.command, replica)?));
+        let describe = |(position, request): (usize, &Request)| {
+            Some((position, changes::describe(&request.command, replica)?))
+        };
         let changes = Vec::from_iter(requests.iter().enumerate().filter_map(describe));
         let is_audited = !changes.is_empty() || requests.iter().any(|request| needs_admin(&request.command));
         is_audited.then(|| Self { attempt: Some(Attempt::new(parts)), changes })

@@ -148,7 +148,7 @@ impl Auth {
         replica: &Replica,
         request: &mut Request,
     ) -> (Result<(), Problem>, Option<RateLimitStatus>) {
-        let (access, store) = access::find(access::NODE, request.method().as_str(), request.uri().path());
+        let (access, store) = access::find(&access::NODE, request.method().as_str(), request.uri().path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
         }

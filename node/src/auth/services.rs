@@ -5,6 +5,7 @@
 
 use holdfast_api::access::Access;
 use holdfast_api::routes::{ClusterRoute, RegistryRoute, ServiceRoute};
+use holdfast_api::writes;
 use holdfast_model::{Command, LetterAction, RoleName, Roles};
 
 use super::caller::{Caller, Credential};
@@ -21,7 +22,7 @@ pub enum Service {
 const SYNC_ROUTES: &[Access] = &[
     RegistryRoute::ListSubscriptions.access(),
     RegistryRoute::GetLetter.access(),
-    RegistryRoute::RemoveLetter.access(),
+    writes::REMOVE_DEAD_LETTER.access(),
     ServiceRoute::Report.access(),
 ];
 const BACKUP_ROUTES: &[Access] =

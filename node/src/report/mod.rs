@@ -25,7 +25,6 @@ use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreI
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_replica::{LedgerError, Replica, SLICE_RECORDS};
 use holdfast_report::count_list::Entry;
-pub use holdfast_report::entry_or_blank;
 use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
 
@@ -93,7 +92,7 @@ impl LedgerSource for Replica {
     }
 
     fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
-        self.read(|inventory| entry_or_blank(inventory, item))
+        self.read(|inventory| holdfast_api::entry_or_blank(inventory, item))
     }
 
     fn measured_items(&self, records: &[Record]) -> HashSet<ItemId> {

@@ -118,7 +118,9 @@ async fn reserve_on(client: Client, load: Arc<Load>, rows: u64) -> Vec<Instant> 
 /// The body of the benchmarks' reservation.
 pub fn one_unit() -> Reserve {
     let qty = Quantity::new(1).expect("1 is a quantity");
-    Reserve { qty, ttl_seconds: Some(3600), hold_id: None, owner: None, allow_partial: false }
+    let mut body = Reserve::new(qty);
+    body.ttl_seconds = Some(3600);
+    body
 }
 
 fn longest_gap(times: &[Instant], since: Instant) -> Duration {

@@ -1,13 +1,11 @@
 //! Bulk availability, and the groups of stores that availability reads and sourced lines can name.
 
 use holdfast_api::routes::GroupRoute;
-use holdfast_api::{Availability, AvailabilityQuery, Group, GroupPage, GroupStores, Retire};
-use holdfast_model::{Command, GroupId, StoreId};
+use holdfast_api::{Availability, AvailabilityQuery, Group, GroupPage, GroupStores, Retire, writes};
+use holdfast_model::{GroupId, StoreId};
 use reqwest::Method;
-use serde_json::Value;
 
 use crate::client::{parse, payload};
-use crate::routes::write::at;
 use crate::transport::attempt::{AVAILABILITY_PATH, Call};
 use crate::transport::url::{parameter, path};
 use crate::{Client, Error};
@@ -34,8 +32,7 @@ impl Client {
 
     /// Like [`Self::set_group`], with a body that can also set the strategy.
     pub async fn put_group(&self, group: &GroupId, body: &GroupStores) -> Result<Group, Error> {
-        let command = body.clone().into_command(group.clone());
-        self.execute(at(GroupRoute::Set, &[group]), body, command).await
+        self.write(&writes::SET_GROUP, group.clone(), body).await
     }
 
     /// Returns a group.
@@ -57,8 +54,7 @@ impl Client {
 
     /// Deletes a group. Holds and orders that were sourced from it keep their stores.
     pub async fn delete_group(&self, group: &GroupId) -> Result<(), Error> {
-        let command = Command::DeleteGroup { group: group.clone() };
-        let _: Value = self.execute(at(GroupRoute::Delete, &[group]), &Retire {}, command).await?;
+        self.write(&writes::DELETE_GROUP, group.clone(), &Retire {}).await?;
         Ok(())
     }
 }

@@ -1,16 +1,13 @@
 //! The catalog: the names, barcodes and components of items.
 
-use holdfast_api::routes::{CatalogRoute, CategoryRoute, LaunchRoute, MergePreviewRoute, StopSaleRoute};
+use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, CatalogPatch, CategoryList,
-    ItemMerge, ItemOrderPage, LaunchStatus, MergePreview, NewLaunch, NewScaleLabels, NewStopSale, OffSale,
-    Retire, ScaleLabels,
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, CatalogPatch, CategoryList, ItemMerge,
+    ItemOrderPage, LaunchStatus, MergePreview, NewLaunch, NewScaleLabels, NewStopSale, OffSale, Retire,
+    ScaleLabels, writes,
 };
-use holdfast_model::{
-    Action, Code, Command, ItemId, ItemName, Owner, Quantity, Reference, ScaleLabel, StoreId,
-};
+use holdfast_model::{Code, ItemId, ItemName, Owner, Quantity, Reference, ScaleLabel, StoreId};
 
-use crate::routes::write::at;
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
@@ -88,14 +85,12 @@ impl Client {
 
     /// Creates or replaces an item's catalog entry. A name, codes and components that `entry` leaves out are removed.
     pub async fn put_catalog_item(&self, item: ItemId, entry: CatalogEntry) -> Result<CatalogItem, Error> {
-        let address = at(CatalogRoute::Put, &[&item]);
-        self.execute(address, &entry, entry.clone().into_command(item)).await
+        self.write(&writes::PUT_CATALOG_ITEM, item, &entry).await
     }
 
     /// Changes the fields of an item's catalog entry that `patch` names, and creates the entry if there is none.
     pub async fn patch_catalog_item(&self, item: ItemId, patch: CatalogPatch) -> Result<CatalogItem, Error> {
-        let address = at(CatalogRoute::Patch, &[&item]);
-        self.execute(address, &patch, patch.clone().into_command(item)).await
+        self.write(&writes::PATCH_CATALOG_ITEM, item, &patch).await
     }
 
     /// Deletes an item's catalog entry, which frees its codes. Its rows stay.
@@ -105,20 +100,18 @@ impl Client {
 
     /// Like [`Self::delete_catalog_item`]. After a `correction`, late events do not use the entry either.
     pub async fn delete_catalog_item_with(&self, item: &ItemId, body: &CatalogDeletion) -> Result<(), Error> {
-        let command = body.clone().into_command(item.clone());
-        let _: CatalogItemRef = self.execute(at(CatalogRoute::Delete, &[item]), body, command).await?;
+        self.write(&writes::DELETE_CATALOG_ITEM, item.clone(), body).await?;
         Ok(())
     }
 
     /// Renames an item or merges it into another, and returns the target's entry. Calling it again resumes an interrupted merge.
     pub async fn merge_item(&self, item: ItemId, body: ItemMerge) -> Result<CatalogItem, Error> {
-        let address = at(CatalogRoute::Merge, &[&item]);
-        self.execute(address, &body, body.clone().into_command(item)).await
+        self.write(&writes::MERGE_ITEM, item, &body).await
     }
 
     /// Returns the balances that merging `item` into `into` would leave in each store.
     pub async fn merge_preview(&self, item: &ItemId, into: &ItemId) -> Result<MergePreview, Error> {
-        self.get(&Url(path(MergePreviewRoute::Get, &[item])).with("into", Some(into)).0).await
+        self.get(&Url(path(CatalogRoute::MergePreview, &[item])).with("into", Some(into)).0).await
     }
 
     /// Returns a page of catalog entries, in the order in which they were first put. [`Client::catalog_items`] streams all pages.
@@ -128,39 +121,37 @@ impl Client {
 
     /// Returns the catalog's categories.
     pub async fn categories(&self) -> Result<CategoryList, Error> {
-        self.get(&path(CategoryRoute::List, &[])).await
+        self.get(&path(CatalogRoute::Categories, &[])).await
     }
 
     /// Stops the sale of an item and its kits in every store, and returns its entry.
     pub async fn stop_sale(&self, item: &ItemId, body: &NewStopSale) -> Result<CatalogItem, Error> {
-        self.execute(at(StopSaleRoute::Stop, &[item]), body, body.clone().into_command(item.clone())).await
+        self.write(&writes::STOP_SALE, item.clone(), body).await
     }
 
     /// Ends an item's stop-sale, and returns its entry.
     pub async fn resume_sale(&self, item: &ItemId) -> Result<CatalogItem, Error> {
-        let command = Command::from(Action::SetStopSale { item: item.clone(), reason: None });
-        self.execute(at(StopSaleRoute::Resume, &[item]), &Retire {}, command).await
+        self.write(&writes::RESUME_SALE, item.clone(), &Retire {}).await
     }
 
     /// Gives an item a timed start and a limit per owner, and returns its entry. Calling it again replaces both, and keeps the counters.
     pub async fn set_launch(&self, item: &ItemId, body: &NewLaunch) -> Result<CatalogItem, Error> {
-        self.execute(at(LaunchRoute::Set, &[item]), body, body.clone().into_command(item.clone())).await
+        self.write(&writes::SET_LAUNCH, item.clone(), body).await
     }
 
     /// Ends an item's launch and its counters, and returns its entry.
     pub async fn end_launch(&self, item: &ItemId) -> Result<CatalogItem, Error> {
-        let command = Command::from(Action::EndLaunch { item: item.clone() });
-        self.execute(at(LaunchRoute::End, &[item]), &Retire {}, command).await
+        self.write(&writes::END_LAUNCH, item.clone(), &Retire {}).await
     }
 
     /// Returns an item's launch, and what `owner` has of it.
     pub async fn launch(&self, item: &ItemId, owner: Option<&Owner>) -> Result<LaunchStatus, Error> {
-        self.get(&Url(path(LaunchRoute::Get, &[item])).with("owner", owner).0).await
+        self.get(&Url(path(CatalogRoute::Launch, &[item])).with("owner", owner).0).await
     }
 
     /// Returns the stopped items, and the caller's stores that are paused or closed.
     pub async fn off_sale(&self) -> Result<OffSale, Error> {
-        self.get(&path(StopSaleRoute::OffSale, &[])).await
+        self.get(&path(CatalogRoute::OffSale, &[])).await
     }
 
     /// Returns all open or shipped orders of an item, as one page. A recall needs them to reach its buyers.
@@ -169,7 +160,7 @@ impl Client {
         let stage = if *stage == OrderStage::Open { "OPEN" } else { "SHIPPED" };
         let url = |after: Option<u64>| {
             let url =
-                Url(path(StopSaleRoute::Orders, &[item])).with("stage", Some(stage)).with("since", since);
+                Url(path(CatalogRoute::Orders, &[item])).with("stage", Some(stage)).with("since", since);
             url.with("after", after).0
         };
         let mut all: ItemOrderPage = self.get(&url(None)).await?;
@@ -193,7 +184,7 @@ impl Client {
     /// Replaces the rules by which the cluster reads scale labels.
     pub async fn set_scale_labels(&self, rules: Vec<ScaleLabel>) -> Result<ScaleLabels, Error> {
         let body = NewScaleLabels::new(rules);
-        self.execute(at(CatalogRoute::SetScaleLabels, &[]), &body, body.clone().into_command()).await
+        self.write(&writes::SET_SCALE_LABELS, (), &body).await
     }
 
     /// Returns a page with the item that a scan names, if any, and with its `code_qty` or `weight_required`.

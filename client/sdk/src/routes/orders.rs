@@ -1,15 +1,14 @@
 //! Orders, from checkout to fulfillment, cancellation, refund and return.
 
-use holdfast_api::routes::{OrderRoute, RefundRoute};
+use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
     CancelOrder, ChargebackReversal, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder,
     NewOrderLines, NewRefund, NewReturn, Order, OrderPicks, RefundDismissal, RefundRelease, ReportPayment,
-    ReportRefund, RerouteOrder,
+    ReportRefund, RerouteOrder, writes,
 };
 use holdfast_model::OrderId;
 
 use crate::routes::ids::{new_hold_id, new_order_id, new_refund_id};
-use crate::routes::write::at;
 use crate::transport::url::path;
 use crate::{Client, Error};
 
@@ -25,8 +24,7 @@ impl Client {
             body.order_id.get_or_insert_with(new_order_id);
             body.hold_id.get_or_insert_with(new_hold_id);
         }
-        let command = body.clone().into_command().ok();
-        self.execute(at(OrderRoute::Place, &[]), &body, command).await
+        self.write(&writes::PLACE_ORDER, (), &body).await
     }
 
     /// Returns an order.
@@ -44,34 +42,29 @@ impl Client {
     /// replacement hold if the body has none.
     pub async fn move_order_lines(&self, order: OrderId, mut body: NewOrderLines) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(OrderRoute::ReplaceLines, &[&order]), &body, command).await
+        self.write(&writes::REPLACE_ORDER_LINES, order, &body).await
     }
 
     /// Passes on a payment provider's report. If the body names a hold that the order no longer has, the payment sells nothing and is
     /// due for a refund. A `partial` payment sells nothing either, and is due for a refund only if the order ends unpaid.
     pub async fn report_payment(&self, order: OrderId, body: &ReportPayment) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(OrderRoute::Pay, &[&order]), body, command).await
+        self.write(&writes::PAY_ORDER, order, body).await
     }
 
     /// Commits a deferred order without a payment, as for cash on delivery. It no longer expires, and can be picked and fulfilled.
     pub async fn commit_order(&self, order: OrderId, body: &CommitOrder) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Commit, &[&order]), body, command).await
+        self.write(&writes::COMMIT_ORDER, order, body).await
     }
 
     /// Moves the unpicked units of an order that allows it off oversold rows, as the order service does by itself.
     pub async fn reroute_order(&self, order: OrderId, mut body: RerouteOrder) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Reroute, &[&order]), &body, command).await
+        self.write(&writes::REROUTE_ORDER, order, &body).await
     }
 
     /// Records that all open units of a paid or committed order are set aside, or sets the picked totals of the rows in `body`.
     pub async fn pick_order(&self, order: OrderId, body: &OrderPicks) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(OrderRoute::Pick, &[&order]), body, command).await
+        self.write(&writes::PICK_ORDER, order, body).await
     }
 
     /// Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already.
@@ -81,14 +74,12 @@ impl Client {
 
     /// Like [`Self::extend_order`], with the conditions in `body`.
     pub async fn extend_order_with(&self, order: OrderId, body: &ExtendOrder) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Extend, &[&order]), body, command).await
+        self.write(&writes::EXTEND_ORDER, order, body).await
     }
 
     /// Records that all open units of a paid or committed order have left their stores, or only the lines given in `body`.
     pub async fn fulfil_order(&self, order: OrderId, body: &NewFulfillment) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Fulfil, &[&order]), body, command).await
+        self.write(&writes::FULFIL_ORDER, order, body).await
     }
 
     /// Cancels all open units of an order, or only the lines given in `body`. After payment, this records a refund that is due,
@@ -98,8 +89,7 @@ impl Client {
         let needs_id = body.lines.is_some() && body.refund_id.is_none() && self.key().is_none();
         let generated = needs_id.then(new_refund_id);
         body.refund_id = body.refund_id.or_else(|| generated.clone());
-        let command = body.clone().into_command(order).ok();
-        let cancelled = self.execute(at(OrderRoute::Cancel, &[&order]), &body, command).await;
+        let cancelled = self.write(&writes::CANCEL_ORDER, order, &body).await;
         cancelled.map_err(|error| match generated {
             Some(refund) => error.about(&format!("repeat it with the refund ID {refund}")),
             None => error,
@@ -108,14 +98,12 @@ impl Client {
 
     /// Makes a refund due, in any state of the order. No goods move.
     pub async fn request_refund(&self, order: OrderId, body: &NewRefund) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(OrderRoute::RequestRefund, &[&order]), body, command).await
+        self.write(&writes::REQUEST_REFUND, order, body).await
     }
 
     /// Records that the buyer's bank has taken a payment back, which withdraws the refunds that are due from it.
     pub async fn record_chargeback(&self, order: OrderId, body: &NewChargeback) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Chargeback, &[&order]), body, command).await
+        self.write(&writes::RECORD_CHARGEBACK, order, body).await
     }
 
     /// Records that a dispute was won, which makes the withdrawn refunds due again.
@@ -124,31 +112,26 @@ impl Client {
         order: OrderId,
         body: &ChargebackReversal,
     ) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(RefundRoute::ReverseChargeback, &[&order]), body, command).await
+        self.write(&writes::REVERSE_CHARGEBACK, order, body).await
     }
 
     /// Makes a held refund due, or the amount in `body` in its place.
     pub async fn release_refund(&self, order: OrderId, body: &RefundRelease) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(RefundRoute::Release, &[&order]), body, command).await
+        self.write(&writes::RELEASE_REFUND, order, body).await
     }
 
     /// Withdraws a refund that is held or due, because it is not owed.
     pub async fn dismiss_refund(&self, order: OrderId, body: &RefundDismissal) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(RefundRoute::Dismiss, &[&order]), body, command).await
+        self.write(&writes::DISMISS_REFUND, order, body).await
     }
 
     /// Records that a refund has been paid or has failed, either of a whole payment or for cancelled units.
     pub async fn report_refund(&self, order: OrderId, body: &ReportRefund) -> Result<Order, Error> {
-        let command = body.clone().into_command(order).ok();
-        self.execute(at(OrderRoute::Refund, &[&order]), body, command).await
+        self.write(&writes::REFUND_ORDER, order, body).await
     }
 
     /// Takes back units that have left with an order.
     pub async fn return_order(&self, order: OrderId, body: &NewReturn) -> Result<Order, Error> {
-        let command = body.clone().into_command(order);
-        self.execute(at(OrderRoute::Return, &[&order]), body, command).await
+        self.write(&writes::RETURN_ORDER, order, body).await
     }
 }

@@ -1,14 +1,13 @@
 //! Creating, reading and changing stock rows.
 
-use holdfast_api::routes::{MovementRoute, ReversalRoute, StockRoute};
+use holdfast_api::routes::{MovementRoute, StockRoute};
 use holdfast_api::{
     Adjustment, Count, MovementPage, NewCount, NewReceipt, NewReversal, NewRow, NewSale, NewSku, Receive,
-    Retire, Row, RowPolicy, Run, Sale,
+    Retire, Row, RowPolicy, Run, Sale, writes,
 };
-use holdfast_model::{Command, ItemId, RunId, StoreId};
+use holdfast_model::{ItemId, RunId, StoreId};
 use serde_json::Value;
 
-use crate::routes::write::at;
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
@@ -19,13 +18,12 @@ use crate::{Client, Error};
 impl Client {
     /// Creates a stock row.
     pub async fn create_sku(&self, body: &NewSku) -> Result<Row, Error> {
-        let command = body.clone().into_command();
-        self.execute(at(StockRoute::Create, &[]), body, command).await
+        self.write(&writes::CREATE_SKU, (), body).await
     }
 
-    /// Like [`Self::create_sku`], for a row that can belong to a run.
+    /// The same as [`Self::create_sku`].
     pub async fn create_row(&self, body: &NewRow) -> Result<Row, Error> {
-        self.execute(at(StockRoute::Create, &[]), body, body.clone().into_command()).await
+        self.write(&writes::CREATE_SKU, (), body).await
     }
 
     /// Returns a stock row.
@@ -41,44 +39,37 @@ impl Client {
 
     /// Adjusts a row's available quantity.
     pub async fn adjust_row(&self, store: &StoreId, item: &ItemId, body: &Adjustment) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone());
-        self.execute(at(StockRoute::Adjust, &[store, item]), body, command).await
+        self.write(&writes::ADJUST, (store.clone(), item.clone()), body).await
     }
 
     /// Records a physical stock count.
     pub async fn count(&self, store: &StoreId, item: &ItemId, body: &Count) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Count, &[store, item]), body, command).await
+        self.write(&writes::COUNT, (store.clone(), item.clone()), body).await
     }
 
     /// Records a sale that has already happened.
     pub async fn sale(&self, store: &StoreId, item: &ItemId, body: &Sale) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Sale, &[store, item]), body, command).await
+        self.write(&writes::RECORD_SALE, (store.clone(), item.clone()), body).await
     }
 
     /// Records goods that have arrived.
     pub async fn receive(&self, store: &StoreId, item: &ItemId, body: &Receive) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
+        self.write(&writes::RECEIVE, (store.clone(), item.clone()), body).await
     }
 
-    /// Like [`Self::count`], with more fields, such as a run.
+    /// The same as [`Self::count`].
     pub async fn count_row(&self, store: &StoreId, item: &ItemId, body: &NewCount) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Count, &[store, item]), body, command).await
+        self.write(&writes::COUNT, (store.clone(), item.clone()), body).await
     }
 
-    /// Like [`Self::sale`], with a reporter or the order that was rung up.
+    /// The same as [`Self::sale`].
     pub async fn sell_row(&self, store: &StoreId, item: &ItemId, body: &NewSale) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Sale, &[store, item]), body, command).await
+        self.write(&writes::RECORD_SALE, (store.clone(), item.clone()), body).await
     }
 
-    /// Like [`Self::receive`], with more fields, such as a run.
+    /// The same as [`Self::receive`].
     pub async fn receive_row(&self, store: &StoreId, item: &ItemId, body: &NewReceipt) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone()).ok();
-        self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
+        self.write(&writes::RECEIVE, (store.clone(), item.clone()), body).await
     }
 
     /// Sets a row's safety stock, backorder limit and low-stock level. Whatever `body` omits stays unchanged.
@@ -88,33 +79,28 @@ impl Client {
         item: &ItemId,
         body: &RowPolicy,
     ) -> Result<Row, Error> {
-        let command = body.clone().into_command(store.clone(), item.clone());
-        self.execute(at(StockRoute::SetPolicy, &[store, item]), body, command).await
+        self.write(&writes::SET_POLICY, (store.clone(), item.clone()), body).await
     }
 
     /// Retires a stock row, so that it accepts no new holds (reservations).
     pub async fn retire(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        let command = Command::RetireSku { store: store.clone(), item: item.clone(), remove: false };
-        self.execute(at(StockRoute::Retire, &[store, item]), &Retire {}, command).await
+        self.write(&writes::RETIRE, (store.clone(), item.clone()), &Retire {}).await
     }
 
     /// Reactivates a retired row, so that it accepts holds again.
     pub async fn reactivate(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        let command = Command::ReactivateSku { store: store.clone(), item: item.clone() };
-        self.execute(at(StockRoute::Reactivate, &[store, item]), &Retire {}, command).await
+        self.write(&writes::REACTIVATE, (store.clone(), item.clone()), &Retire {}).await
     }
 
     /// Removes an empty stock row, which is the record of one item in one store.
     pub async fn remove_sku(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        let command = Command::RetireSku { store: store.clone(), item: item.clone(), remove: true };
-        self.execute(at(StockRoute::Remove, &[store, item]), &Retire {}, command).await
+        self.write(&writes::REMOVE_ROW, (store.clone(), item.clone()), &Retire {}).await
     }
 
     /// Says that the ledger record `seq` never happened, and returns its row. The record is a movement, or the order event of a
     /// fulfillment or return, which stands for all of its movements.
     pub async fn reverse_movement(&self, seq: u64, body: &NewReversal) -> Result<Row, Error> {
-        let command = body.clone().into_command(seq);
-        self.execute(at(ReversalRoute::Reverse, &[&seq]), body, command).await
+        self.write(&writes::REVERSE_MOVEMENT, seq, body).await
     }
 
     /// Returns the part of the ledger that has the movements of an import or a posted stocktake.

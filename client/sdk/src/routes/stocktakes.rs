@@ -5,12 +5,11 @@ use std::time::Duration;
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
     CounterReport, LatePosting, LineFilter, NewPosting, NewStocktake, NewTally, Retire, Stocktake,
-    StocktakeLine, StocktakePage, StocktakeReport, StocktakeStatus, Uncounted,
+    StocktakeLine, StocktakePage, StocktakeReport, StocktakeStatus, Uncounted, writes,
 };
-use holdfast_model::{Command, ItemId, StocktakeAction, StocktakeId, StoreId};
+use holdfast_model::{ItemId, StocktakeId, StoreId};
 use uuid::Uuid;
 
-use crate::routes::write::at;
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
@@ -27,8 +26,7 @@ impl Client {
     /// Opens a stocktake. It gets a generated ID unless the body has one.
     pub async fn open_stocktake(&self, mut body: NewStocktake) -> Result<Stocktake, Error> {
         body.stocktake_id.get_or_insert_with(|| StocktakeId::from_uuid(Uuid::now_v7()));
-        let command = body.clone().into_command().ok();
-        self.execute(at(StocktakeRoute::Open, &[]), &body, command).await
+        self.write(&writes::OPEN_STOCKTAKE, (), &body).await
     }
 
     /// Adds, corrects or withdraws up to 1,000 tallies, all or nothing. No balance changes.
@@ -37,8 +35,7 @@ impl Client {
         stocktake: StocktakeId,
         tallies: Vec<NewTally>,
     ) -> Result<Stocktake, Error> {
-        let command = NewTally::into_command(tallies.clone(), stocktake).ok();
-        self.execute(at(StocktakeRoute::Tally, &[&stocktake]), &tallies, command).await
+        self.write(&writes::ADD_TALLIES, stocktake, &tallies).await
     }
 
     /// Returns a stocktake without its lines.
@@ -116,8 +113,7 @@ impl Client {
         stocktake: StocktakeId,
         body: &NewPosting,
     ) -> Result<Stocktake, Error> {
-        self.execute(at(StocktakeRoute::Post, &[&stocktake]), body, body.clone().into_command(stocktake))
-            .await
+        self.write(&writes::POST_STOCKTAKE, stocktake, body).await
     }
 
     /// Says that a device or a person is counting, has finished, or submits the stocktake.
@@ -126,8 +122,7 @@ impl Client {
         stocktake: StocktakeId,
         body: CounterReport,
     ) -> Result<Stocktake, Error> {
-        self.execute(at(StocktakeRoute::Counter, &[&stocktake]), &body, body.clone().into_command(stocktake))
-            .await
+        self.write(&writes::REPORT_COUNTER, stocktake, &body).await
     }
 
     /// Starts to book the held items of a posted stocktake: see [`Client::await_stocktake`].
@@ -141,8 +136,7 @@ impl Client {
         stocktake: StocktakeId,
         body: &LatePosting,
     ) -> Result<Stocktake, Error> {
-        let command = body.clone().into_command(stocktake);
-        self.execute(at(StocktakeRoute::PostLate, &[&stocktake]), body, command).await
+        self.write(&writes::POST_LATE_TALLIES, stocktake, body).await
     }
 
     /// Waits until a stocktake is no longer `POSTING`, and returns it.
@@ -158,7 +152,6 @@ impl Client {
 
     /// Ends an open stocktake without changing any stock.
     pub async fn cancel_stocktake(&self, stocktake: StocktakeId) -> Result<Stocktake, Error> {
-        let command = Command::Stocktake { stocktake, action: StocktakeAction::Cancel };
-        self.execute(at(StocktakeRoute::Cancel, &[&stocktake]), &Retire {}, command).await
+        self.write(&writes::CANCEL_STOCKTAKE, stocktake, &Retire {}).await
     }
 }

@@ -1,13 +1,12 @@
 //! The list of stores, their heartbeats, and whether stores are silent.
 
-use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
+use holdfast_api::routes::{StockRoute, StoreListRoute, StoreRoute};
 use holdfast_api::{
     Heartbeat, Retire, StockedStore, StockedStorePage, StoreChange, StoreDirectory, StoreEntry, StoreOrder,
-    StoreOrderPage, StoreStatus, StoreStatusPage, WriteBackChange,
+    StoreOrderPage, StoreStatus, StoreStatusPage, WriteBackChange, writes,
 };
-use holdfast_model::{Action, Command, StoreId};
+use holdfast_model::StoreId;
 
-use crate::routes::write::at;
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
@@ -21,14 +20,12 @@ const PAGE_SIZE: usize = 1000;
 impl Client {
     /// Reports how far a store's events have been delivered. From then on the store becomes silent unless it reports again.
     pub async fn heartbeat(&self, store: &StoreId, body: Heartbeat) -> Result<StoreStatus, Error> {
-        let command = body.clone().into_command(store.clone()).ok();
-        self.execute(at(StoreRoute::Heartbeat, &[store]), &body, command).await
+        self.write(&writes::HEARTBEAT, store.clone(), &body).await
     }
 
     /// Stops expecting heartbeats from a store, until it sends another one.
     pub async fn stop_monitoring(&self, store: &StoreId) -> Result<StoreStatus, Error> {
-        let command = Command::StopMonitoring { store: store.clone() };
-        self.execute(at(StoreRoute::StopMonitoring, &[store]), &Retire {}, command).await
+        self.write(&writes::STOP_MONITORING, store.clone(), &Retire {}).await
     }
 
     /// Pauses or resumes the write-back of a store's agent, which complies at its next heartbeat.
@@ -37,27 +34,24 @@ impl Client {
         store: &StoreId,
         body: WriteBackChange,
     ) -> Result<StoreStatus, Error> {
-        let command = Command::from(Action::PauseWriteBack { store: store.clone(), paused: body.paused });
-        self.execute(at(WriteBackRoute::Change, &[store]), &body, command).await
+        self.write(&writes::CHANGE_WRITE_BACK, store.clone(), &body).await
     }
 
     /// Creates or changes a store's record, which names, pauses, closes or opens it.
     pub async fn put_store(&self, store: &StoreId, body: &StoreChange) -> Result<StoreStatus, Error> {
-        let command = body.clone().into_command(store.clone()).ok();
-        self.execute(at(StoreRecordRoute::Put, &[store]), body, command).await
+        self.write(&writes::PUT_STORE, store.clone(), body).await
     }
 
     /// Deletes a store's record. Its rows stay, and it is open.
     pub async fn delete_store(&self, store: &StoreId) -> Result<StoreStatus, Error> {
-        let command = Command::from(Action::DeleteStore { store: store.clone() });
-        self.execute(at(StoreRecordRoute::Delete, &[store]), &Retire {}, command).await
+        self.write(&writes::DELETE_STORE, store.clone(), &Retire {}).await
     }
 
     /// Returns a store's open orders. If it is closed, each says why it is still there.
     pub async fn store_orders(&self, store: &StoreId) -> Result<Vec<StoreOrder>, Error> {
         let (mut orders, mut after) = (Vec::new(), None);
         loop {
-            let url = Url(path(StoreRecordRoute::OpenOrders, &[store])).with("after", after);
+            let url = Url(path(StoreListRoute::OpenOrders, &[store])).with("after", after);
             let page: StoreOrderPage = self.get(&url.0).await?;
             orders.extend(page.orders);
             after = page.next;
@@ -71,7 +65,7 @@ impl Client {
     pub async fn store_directory(&self) -> Result<Vec<StoreEntry>, Error> {
         let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
         loop {
-            let url = Url(path(StoreRecordRoute::Directory, &[])).with("limit", Some(PAGE_SIZE));
+            let url = Url(path(StoreListRoute::Directory, &[])).with("limit", Some(PAGE_SIZE));
             let page: StoreDirectory = self.get(&url.with("after", after.as_ref()).0).await?;
             stores.extend(page.stores);
             after = page.next;

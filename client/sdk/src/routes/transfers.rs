@@ -2,12 +2,11 @@
 
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt, writes,
 };
 use holdfast_model::TransferId;
 
 use crate::routes::ids::new_transfer_id;
-use crate::routes::write::at;
 use crate::transport::url::path;
 use crate::{Client, Error};
 
@@ -19,8 +18,7 @@ impl Client {
     /// Starts a transfer to another store, or announces a supplier's delivery. Generates a transfer ID if the body has none.
     pub async fn ship(&self, mut body: NewShipment) -> Result<Transfer, Error> {
         body.transfer_id.get_or_insert_with(new_transfer_id);
-        let command = body.clone().into_command().ok();
-        self.execute(at(TransferRoute::Create, &[]), &body, command).await
+        self.write(&writes::CREATE_TRANSFER, (), &body).await
     }
 
     /// Ships the goods of a transfer that was created with `requested`, and frees the units that stay.
@@ -29,8 +27,7 @@ impl Client {
         transfer: TransferId,
         body: &holdfast_api::RequestShipment,
     ) -> Result<Transfer, Error> {
-        let command = body.clone().into_command(transfer);
-        self.execute(at(holdfast_api::routes::TransferRequestRoute::Ship, &[&transfer]), body, command).await
+        self.write(&writes::SHIP_TRANSFER, transfer, body).await
     }
 
     /// Fetches the stock transfer between stores that has this ID.
@@ -49,8 +46,7 @@ impl Client {
         transfer: TransferId,
         body: &TransferReceipt,
     ) -> Result<Transfer, Error> {
-        let command = body.clone().into_command(transfer);
-        self.execute(at(TransferRoute::Receive, &[&transfer]), body, command).await
+        self.write(&writes::RECEIVE_TRANSFER, transfer, body).await
     }
 
     /// Changes when an open transfer or delivery is expected.
@@ -59,8 +55,7 @@ impl Client {
         transfer: TransferId,
         body: &TransferChange,
     ) -> Result<Transfer, Error> {
-        let command = body.clone().into_command(transfer).ok();
-        self.execute(at(TransferRoute::Change, &[&transfer]), body, command).await
+        self.write(&writes::CHANGE_TRANSFER, transfer, body).await
     }
 
     /// Closes a transfer or delivery whose remaining units will not arrive.
@@ -69,8 +64,7 @@ impl Client {
         transfer: TransferId,
         body: &TransferClosure,
     ) -> Result<Transfer, Error> {
-        let command = body.clone().into_command(transfer);
-        self.execute(at(TransferRoute::Close, &[&transfer]), body, command).await
+        self.write(&writes::CLOSE_TRANSFER, transfer, body).await
     }
 
     /// Cancels a transfer or delivery. The units in transit return to the source store, if there is one.
@@ -79,7 +73,6 @@ impl Client {
         transfer: TransferId,
         body: &TransferCancellation,
     ) -> Result<Transfer, Error> {
-        let command = body.clone().into_command(transfer);
-        self.execute(at(TransferRoute::Cancel, &[&transfer]), body, command).await
+        self.write(&writes::CANCEL_TRANSFER, transfer, body).await
     }
 }

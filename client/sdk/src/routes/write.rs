@@ -1,9 +1,10 @@
-//! Sends a write. Its method and path come from the route table, and whether it needs an idempotency key from its command's properties.
+//! Sends a write. Its method, path and command come from its declaration, and whether it needs an idempotency key from its command's properties.
 
 use std::fmt::Display;
 
 use holdfast_api::Hold;
 use holdfast_api::routes::Route;
+use holdfast_api::writes::{Body, PathIds, Write};
 use holdfast_model::Command;
 use reqwest::Method;
 use serde::Serialize;
@@ -29,6 +30,14 @@ pub fn at(route: impl Route, ids: &[&(dyn Display + Sync)]) -> Address {
 }
 
 impl Address {
+    fn of<I: PathIds, B, R>(route: &Write<I, B, R>, ids: &I) -> Self {
+        let access = route.access();
+        Self {
+            method: access.method.parse().expect("the route table has valid methods"),
+            path: ids.path(&access),
+        }
+    }
+
     /// Sets the query parameter `name` to `true`.
     pub fn with_flag(self, name: &str) -> Self {
         Self { path: format!("{}?{name}=true", self.path), ..self }
@@ -46,31 +55,64 @@ pub enum Idempotency {
     Never,
 }
 
+impl Idempotency {
+    /// `None` stands for a body that has no command, which the node will refuse.
+    fn of(command: Option<Command>) -> Self {
+        if command.is_some_and(|command| command.properties().idempotent) {
+            Self::Inherent
+        } else {
+            Self::Keyed
+        }
+    }
+}
+
 impl Client {
-    /// Sends `body`, which the node turns into `command`. `None` stands for a body that has no command, which the node will refuse.
-    pub(crate) async fn execute<B: Serialize, T: DeserializeOwned>(
+    /// Sends any write of [`api::writes`](holdfast_api::writes), with `ids` in its path. It is retried safely: unless its command
+    /// is idempotent by itself, it gets an idempotency key.
+    ///
+    /// ```no_run
+    /// use holdfast_sdk::api::{Extend, writes};
+    /// # async fn extend(client: holdfast_sdk::Client, hold: holdfast_sdk::model::HoldId) -> Result<(), holdfast_sdk::Error> {
+    /// let hold = client.write(&writes::EXTEND_HOLD, hold, &Extend { ttl_seconds: 60 }).await?;
+    /// # Ok(()) }
+    /// ```
+    ///
+    /// # Errors
+    /// If the cluster refuses the write, or its outcome is unknown.
+    pub async fn write<I: PathIds, B: Body, R: Body>(
         &self,
-        address: Address,
+        route: &Write<I, B, R>,
+        ids: I,
         body: &B,
-        command: impl Into<Option<Command>>,
-    ) -> Result<T, Error> {
-        let is_idempotent = command.into().is_some_and(|command| command.properties().idempotent);
-        self.change(address, if is_idempotent { Idempotency::Inherent } else { Idempotency::Keyed }, body)
-            .await
+    ) -> Result<R, Error> {
+        self.write_as(route, ids, body).await
     }
 
-    /// Like [`Self::execute`], but a command that creates a small hold, or ends a whole one, may take the fast path.
-    pub(crate) async fn execute_on_hold<B: Serialize>(
+    /// Like [`Self::write`], and decodes the response as a `T`.
+    pub(crate) async fn write_as<I: PathIds, B: Body, R, T: DeserializeOwned>(
         &self,
-        address: Address,
+        route: &Write<I, B, R>,
+        ids: I,
         body: &B,
-        command: impl Into<Option<Command>>,
+    ) -> Result<T, Error> {
+        let address = Address::of(route, &ids);
+        let idempotency = Idempotency::of((route.command)(body.clone(), ids).ok());
+        self.change(address, idempotency, body).await
+    }
+
+    /// Like [`Self::write`], but a command that creates a small hold, or ends a whole one, may take the fast path.
+    pub(crate) async fn write_hold<I: PathIds, B: Body>(
+        &self,
+        route: &Write<I, B, Hold>,
+        ids: I,
+        body: &B,
     ) -> Result<Hold, Error> {
-        match command.into() {
+        let address = Address::of(route, &ids);
+        match (route.command)(body.clone(), ids).ok() {
             Some(command) if fast_path::takes(&command) => {
                 self.change_hold(&address.path, body, command).await
             }
-            command => self.execute(address, body, command).await,
+            command => self.change(address, Idempotency::of(command), body).await,
         }
     }
 

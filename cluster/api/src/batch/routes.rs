@@ -20,11 +20,10 @@ pub(crate) mod openapi {
 
     use super::BatchRoute;
     use crate::OCTET_STREAM;
-    use crate::batch::operations::operation_schemas;
+    use crate::batch::operations::{OPERATIONS, Operation};
     use crate::batch::{BatchBody, BatchCommand, BatchRequest, BatchResult, MAX_BATCH_COMMANDS};
     use crate::openapi::Document;
     use crate::problem::ErrorCode;
-    use crate::wire::operation::OperationSchema;
     use crate::wire::route::Route;
 
     /// Adds the batch operations.
@@ -103,15 +102,16 @@ pub(crate) mod openapi {
         }
 
         fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-            let commands: Vec<Value> = operation_schemas(generator).into_iter().map(command_schema).collect();
+            let commands: Vec<Value> = OPERATIONS.iter().map(|it| command_schema(it, generator)).collect();
             json_schema!({"oneOf": commands})
         }
     }
 
     /// Builds the schema of one batch command: the body that the command has outside a batch, plus `op`, `idempotencyKey` and the ids
     /// that would be path parameters.
-    fn command_schema(OperationSchema { op, ids, body }: OperationSchema) -> Value {
-        let mut schema = json!(body);
+    fn command_schema(Operation { op, ids, body, .. }: &Operation, generator: &mut SchemaGenerator) -> Value {
+        let ids = ids(generator);
+        let mut schema = json!(body(generator));
         let mut required = schema["required"].as_array().cloned().unwrap_or_default();
         // Generators name a class after its title, and otherwise number the classes.
         schema["title"] = json!(format!("{}{}Command", op[..1].to_uppercase(), &op[1..]));

@@ -360,3 +360,14 @@ impl CatalogPage {
         Self { items, next, code_qty: None, weight_required: false, rowless_digest: None }
     }
 }
+
+/// The entry of an item, or of the one that it was merged into. A deleted one still has its past costs.
+#[must_use]
+pub fn entry_or_blank(inventory: &holdfast_model::Inventory, item: &ItemId) -> holdfast_model::CatalogItem {
+    let item = inventory.final_id(item);
+    inventory.catalog_item(item).unwrap_or_else(|| {
+        let mut blank = holdfast_model::CatalogItem::new(item.clone());
+        blank.tagged = inventory.item_tags(item).clone();
+        blank
+    })
+}

@@ -7,6 +7,7 @@ mod patch;
 pub(crate) mod routes;
 mod stop_sale;
 mod value;
+pub(crate) mod writes;
 
 pub use bodies::*;
 pub use launch::*;

@@ -1,10 +1,6 @@
-//! The routes of the catalog, with their batch operations and OpenAPI descriptions.
+//! The read routes of the catalog, with their OpenAPI descriptions.
 
-use holdfast_model::ItemId;
-
-use super::{CatalogDeletion, CatalogEntry, CatalogPatch};
-use crate::wire::operation::operations;
-use crate::wire::route::{ANY_ROLE, READ, STOCK, families};
+use crate::wire::route::{ANY_ROLE, READ, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
@@ -12,141 +8,35 @@ families! {
     CatalogRoute {
         List: ("GET", "/catalog", ANY_ROLE, NoStore),
         Get: ("GET", "/catalog/{itemId}", ANY_ROLE, NoStore),
-        Put: ("PUT", "/catalog/{itemId}", STOCK, AllStores),
-        Patch: ("PATCH", "/catalog/{itemId}", STOCK, AllStores),
-        Delete: ("DELETE", "/catalog/{itemId}", STOCK, AllStores),
-        Merge: ("POST", "/catalog/{itemId}/merge", STOCK, AllStores),
         ScaleLabels: ("GET", "/scale-labels", ANY_ROLE, NoStore),
-        SetScaleLabels: ("PUT", "/scale-labels", STOCK, AllStores),
-    }
-    /// The route that previews a merge. Unlike the rest of the catalog, it shows stock.
-    MergePreviewRoute {
-        Get: ("GET", "/catalog/{itemId}/merge-preview", READ, AllStores),
-    }
-    /// Routes that stop and resume the sale of an item, and tell what is off sale.
-    #[non_exhaustive]
-    StopSaleRoute {
-        Stop: ("PUT", "/catalog/{itemId}/stop-sale", STOCK, AllStores),
-        Resume: ("DELETE", "/catalog/{itemId}/stop-sale", STOCK, AllStores),
-        Orders: ("GET", "/catalog/{itemId}/orders", READ, AllStores),
+        Categories: ("GET", "/categories", ANY_ROLE, NoStore),
         OffSale: ("GET", "/off-sale", ANY_ROLE, NoStore),
+        // Unlike the rest of the catalog, these show stock or orders.
+        MergePreview: ("GET", "/catalog/{itemId}/merge-preview", READ, AllStores),
+        Orders: ("GET", "/catalog/{itemId}/orders", READ, AllStores),
+        Launch: ("GET", "/catalog/{itemId}/launch", READ, AllStores),
     }
-    /// Routes that begin, end and show an item's launch.
-    #[non_exhaustive]
-    LaunchRoute {
-        Get: ("GET", "/catalog/{itemId}/launch", READ, AllStores),
-        Set: ("PUT", "/catalog/{itemId}/launch", STOCK, AllStores),
-        End: ("DELETE", "/catalog/{itemId}/launch", STOCK, AllStores),
-    }
-    /// The route that lists the catalog's categories.
-    #[non_exhaustive]
-    CategoryRoute {
-        List: ("GET", "/categories", ANY_ROLE, NoStore),
-    }
-}
-
-operations! {
-    catalog_commands:
-
-    Command::PutCatalogItem(_) =>
-        "putCatalogItem" ["itemId" item: ItemId] (body: CatalogEntry) => body.into_command(item);
-    Command::PutCatalogItem(_) =>
-        "patchCatalogItem" ["itemId" item: ItemId] (body: CatalogPatch) => body.into_command(item);
-    Command::DeleteCatalogItem { .. } =>
-        "deleteCatalogItem" ["itemId" item: ItemId] (body: CatalogDeletion) => body.into_command(item);
 }
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
     use holdfast_model::ItemName;
 
-    use super::{CatalogRoute, CategoryRoute, LaunchRoute, MergePreviewRoute, StopSaleRoute};
-    use crate::catalog::{
-        CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, CatalogPatch, ItemMerge, MergePreview,
-        NewScaleLabels, ScaleLabels,
-    };
-    use crate::catalog::{CategoryList, ItemOrderPage, LaunchStatus, NewLaunch, NewStopSale, OffSale};
-    use crate::openapi::Document;
+    use super::CatalogRoute;
+    use crate::catalog::{CatalogItem, CatalogPage, MergePreview, ScaleLabels};
+    use crate::catalog::{CategoryList, ItemOrderPage, LaunchStatus, OffSale};
+    use crate::openapi::{Document, OperationBuilder};
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
 
-    const ENTRY_REFUSALS: &[Code] = &[
-        Code::CodeInUse,
-        Code::KitConflict,
-        Code::InvalidCatalogItem,
-        Code::CatalogFull,
-        Code::UnitConflict,
-        Code::ItemMerged,
-        Code::VersionConflict,
-    ];
-
-    /// Adds the operations of stop-sales, launches and categories.
-    pub fn describe_stop_sales(document: &mut Document) {
-        for &route in StopSaleRoute::ALL {
-            match route {
-                StopSaleRoute::Stop => document
-                    .operation(route, "stopSale", "Stop the sale of an item and its kits in every store")
-                    .takes::<NewStopSale>()
-                    .changes()
-                    .answers::<CatalogItem>(200, "The item's entry.")
-                    .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::VersionConflict]),
-                StopSaleRoute::Resume => document
-                    .operation(route, "resumeSale", "End an item's stop-sale")
-                    .query::<u64>("ifVersion", "Refuses the request unless the stop-sale has this `version`.")
-                    .changes()
-                    .answers::<CatalogItem>(200, "The item's entry.")
-                    .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType, Code::VersionConflict]),
-                StopSaleRoute::Orders => document
-                    .operation(route, "itemOrders", "List the open or the shipped orders of an item")
-                    .query_of("stage", &["OPEN", "SHIPPED"], "Which orders to list. The default is `OPEN`.")
-                    .query::<crate::wire::time::Timestamp>(
-                        "since",
-                        "With `SHIPPED`, only units that were booked from this time on.",
-                    )
-                    .query::<u64>("after", "The `next` value of the previous page.")
-                    .pages()
-                    .looks()
-                    .answers::<ItemOrderPage>(200, "A page of orders.")
-                    .refuses(&[
-                        Code::UnknownItem,
-                        Code::Overloaded,
-                        Code::LedgerRebuilding,
-                        Code::LedgerDamaged,
-                    ]),
-                StopSaleRoute::OffSale => document
-                    .operation(route, "offSale", "List the stopped items, and the stores that are not open")
-                    .looks()
-                    .answers::<OffSale>(200, "The items and the stores."),
-            };
-        }
-        describe_launch_status(document, LaunchRoute::Get);
-        document
-            .operation(LaunchRoute::Set, "setLaunch", "Give an item a timed start and a limit per owner")
-            .takes::<NewLaunch>()
-            .changes()
-            .answers::<CatalogItem>(200, "The item's entry.")
-            .refuses(&[Code::UnknownItem, Code::CatalogFull, Code::VersionConflict]);
-        document
-            .operation(LaunchRoute::End, "endLaunch", "End an item's launch and its counters")
-            .query::<u64>("ifVersion", "Refuses the request unless the launch has this `version`.")
-            .changes()
-            .answers::<CatalogItem>(200, "The item's entry.")
-            .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType, Code::VersionConflict]);
-        document
-            .operation(CategoryRoute::List, "categories", "List the catalog's categories")
-            .looks()
-            .answers::<CategoryList>(200, "The categories.")
-            .refuses(&[Code::Overloaded]);
-    }
-
     /// Adds the read of a launch, which the order service relays too.
-    pub fn describe_launch_status(document: &mut Document, route: impl Route) {
+    pub fn describe_launch_status(document: &mut Document, route: impl Route) -> OperationBuilder<'_> {
         document
             .operation(route, "launch", "Get an item's launch, and what an owner may still add")
             .query::<holdfast_model::Owner>("owner", "The owner whose units are shown.")
             .looks()
             .answers::<LaunchStatus>(200, "The terms and the counters.")
-            .refuses(&[Code::UnknownItem]);
+            .refuses(&[Code::UnknownItem])
     }
 
     /// Adds the catalog operations.
@@ -199,67 +89,49 @@ pub(crate) mod openapi {
                     .looks()
                     .answers::<CatalogItem>(200, "The entry.")
                     .refuses(&[Code::UnknownItem]),
-                CatalogRoute::Put => document
-                    .operation(route, "putCatalogItem", "Create or replace an item's catalog entry")
-                    .takes::<CatalogEntry>()
-                    .changes()
-                    .answers::<CatalogItem>(200, "The entry.")
-                    .refuses(ENTRY_REFUSALS),
-                CatalogRoute::Patch => document
-                    .operation(route, "patchCatalogItem", "Change some fields of an item's catalog entry")
-                    .takes::<CatalogPatch>()
-                    .changes()
-                    .answers::<CatalogItem>(200, "The entry.")
-                    .refuses(ENTRY_REFUSALS),
-                CatalogRoute::Delete => document
-                    .operation(
-                        route,
-                        "deleteCatalogItem",
-                        "Delete an item's catalog entry, and keep its rows",
-                    )
-                    .query::<bool>(
-                        "correction",
-                        "Whether the entry was a mistake, so that late events do not use it either.",
-                    )
-                    .query::<u64>("ifVersion", "Refuses the request unless the entry has this `version`.")
-                    .changes()
-                    .answers::<CatalogItemRef>(200, "The item.")
-                    .refuses(&[
-                        Code::UnknownItem,
-                        Code::UnitConflict,
-                        Code::ItemMerged,
-                        Code::UnsupportedMediaType,
-                        Code::VersionConflict,
-                    ]),
-                CatalogRoute::Merge => document
-                    .operation(route, "mergeItem", "Rename an item, or merge it into another")
-                    .takes::<ItemMerge>()
-                    .changes()
-                    .answers::<CatalogItem>(200, "The target's entry, once every store has moved.")
-                    .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict])
-                    .refuses(&[Code::InvalidCatalogItem, Code::CatalogFull, Code::QuantityOutOfRange])
-                    .refuses(&[Code::VersionConflict]),
                 CatalogRoute::ScaleLabels => document
                     .operation(route, "scaleLabels", "Get the rules by which scale labels are read")
                     .looks()
                     .answers::<ScaleLabels>(200, "The rules."),
-                CatalogRoute::SetScaleLabels => document
-                    .operation(route, "setScaleLabels", "Replace the rules by which scale labels are read")
-                    .takes::<NewScaleLabels>()
-                    .changes()
-                    .answers::<ScaleLabels>(200, "The rules.")
-                    .refuses(&[Code::InvalidScaleLabel, Code::VersionConflict]),
+                CatalogRoute::Orders => document
+                    .operation(route, "itemOrders", "List the open or the shipped orders of an item")
+                    .query_of("stage", &["OPEN", "SHIPPED"], "Which orders to list. The default is `OPEN`.")
+                    .query::<crate::wire::time::Timestamp>(
+                        "since",
+                        "With `SHIPPED`, only units that were booked from this time on.",
+                    )
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<ItemOrderPage>(200, "A page of orders.")
+                    .refuses(&[
+                        Code::UnknownItem,
+                        Code::Overloaded,
+                        Code::LedgerRebuilding,
+                        Code::LedgerDamaged,
+                    ]),
+                CatalogRoute::OffSale => document
+                    .operation(route, "offSale", "List the stopped items, and the stores that are not open")
+                    .looks()
+                    .answers::<OffSale>(200, "The items and the stores."),
+                CatalogRoute::MergePreview => document
+                    .operation(route, "mergePreview", "Show each store's balance after a merge")
+                    .parameter(serde_json::json!({
+                        "name": "into", "in": "query", "required": true,
+                        "description": "The item that would take over the stock.",
+                        "schema": {"$ref": "#/components/schemas/ItemId"},
+                    }))
+                    .looks()
+                    .answers::<MergePreview>(200, "The balances. Nothing has changed.")
+                    .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict]),
+                CatalogRoute::Categories => document
+                    .operation(route, "categories", "List the catalog's categories")
+                    .looks()
+                    .answers::<CategoryList>(200, "The categories.")
+                    .refuses(&[Code::Overloaded]),
+                CatalogRoute::Launch => describe_launch_status(document, route),
             };
         }
-        document
-            .operation(MergePreviewRoute::Get, "mergePreview", "Show each store's balance after a merge")
-            .parameter(serde_json::json!({
-                "name": "into", "in": "query", "required": true,
-                "description": "The item that would take over the stock.",
-                "schema": {"$ref": "#/components/schemas/ItemId"},
-            }))
-            .looks()
-            .answers::<MergePreview>(200, "The balances. Nothing has changed.")
-            .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict]);
+        crate::writes::catalog(document);
     }
 }

@@ -15,6 +15,7 @@ pub(crate) mod rotation;
 pub(crate) mod routes;
 pub(crate) mod services;
 mod topology;
+pub(crate) mod writes;
 
 pub use archive::*;
 pub use audit::*;

@@ -8,6 +8,13 @@ use holdfast_model::{Config, Setting};
 use crate::wire::macros::closed_responses;
 
 closed_responses! {
+    /// The start of the retained ledger.
+    #[cfg_attr(feature = "openapi", schemars(deny_unknown_fields))]
+    LedgerStart {
+        /// The oldest retained sequence number.
+        oldest_seq: u64,
+    }
+
     /// A digest of the replicated state. Members at the same applied index have equal digests.
     Digest {
         /// The digest of all parts together.

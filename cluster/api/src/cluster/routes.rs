@@ -4,11 +4,10 @@ use crate::wire::route::{ADMIN, ANY_ROLE, PUBLIC, READ, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
-    /// Routes for the replicated settings and for trimming the ledger.
+    /// Routes for the replicated settings.
     SettingsRoute {
         Get: ("GET", "/config", READ, NoStore),
         Configure: ("PUT", "/config", ADMIN, AllStores),
-        TrimLedger: ("POST", "/ledger/trim", ADMIN, AllStores),
     }
     /// Routes for cluster status and administration.
     ClusterRoute {
@@ -43,7 +42,6 @@ families! {
         WhoAmI: ("GET", "/whoami", ANY_ROLE, NoStore),
         List: ("GET", "/keys", ADMIN, AllStores),
         Create: ("POST", "/keys", ADMIN, AllStores),
-        Revoke: ("DELETE", "/keys/{name}", ADMIN, AllStores),
     }
     /// Routes that enrol a store's devices. A device has no credentials until it has redeemed its code.
     EnrolmentRoute {
@@ -80,11 +78,11 @@ pub(crate) mod openapi {
     use crate::cluster::{
         AddMember, ArchiveRange, ArchiveStatus, Audit, AuditLine, EnrolledDevice, EnrolmentCode,
         EnrolmentList, HealthReport, KeyList, MadeApiKey, NewEnrolment, NewKey, Nodes, RaiseModelVersion,
-        Redemption, Refusals, Status, TransferLeadership, TrimLedger,
+        Redemption, Refusals, Status, TransferLeadership,
     };
-    use crate::openapi::codes::LEDGER;
-    use crate::openapi::{Document, LedgerStart, Live, Ready, SnapshotTaken};
+    use crate::openapi::{Document, Live, Ready, SnapshotTaken};
     use crate::problem::ErrorCode as Code;
+    use crate::problem::codes::LEDGER;
     use crate::wire::route::Route;
     use crate::{Identity, NDJSON, OCTET_STREAM};
 
@@ -121,14 +119,9 @@ pub(crate) mod openapi {
                         settings(true),
                     )
                     .refuses(&[Code::SettingOutOfRange]),
-                SettingsRoute::TrimLedger => document
-                    .operation(route, "trimLedger", "Delete the oldest ledger records")
-                    .takes::<TrimLedger>()
-                    .changes()
-                    .answers::<LedgerStart>(200, "The new start of the ledger.")
-                    .refuses(&[Code::SeqAhead]),
             };
         }
+        crate::writes::retention(document);
     }
 
     /// The schema of the settings, each with its range. With `is_whole`, those that every model version has are required.
@@ -308,13 +301,9 @@ pub(crate) mod openapi {
                         Code::ModelVersion,
                         Code::SecurityOff,
                     ]),
-                KeyRoute::Revoke => document
-                    .operation(route, "revokeApiKey", "Revoke an API key")
-                    .changes()
-                    .answers::<MadeApiKey>(200, "The key.")
-                    .refuses(&[Code::UnknownApiKey, Code::UnsupportedMediaType]),
             };
         }
+        crate::writes::keys(document);
     }
 
     pub fn describe_enrolments(document: &mut Document) {

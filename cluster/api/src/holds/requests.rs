@@ -10,23 +10,10 @@ use crate::wire::macros::{closed_requests, open_requests};
 use crate::wire::parameters::{dated, lifetime, only_if, ttl_ms};
 use crate::wire::time::Timestamp;
 
-closed_requests! {
-    /// Creates a single-line hold. The store and item are in the path.
-    Reserve {
-        /// The number of units to reserve.
-        qty: Quantity,
-        /// The time to live in seconds. Without it, the cluster's `defaultHoldTtlMs` applies.
-        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
-        ttl_seconds?: Option<u64>,
-        /// The hold id. Generated if absent.
-        hold_id?: Option<HoldId>,
-        /// The owner that the stock is reserved for.
-        owner?: Option<Owner>,
-        /// If stock is insufficient, reserve what is available instead of refusing.
-        #[serde(default)]
-        allow_partial: bool,
-    }
+/// The name of [`LineReservation`] in the HTTP API.
+pub type Reserve = LineReservation;
 
+closed_requests! {
     /// Releases all or part of a hold.
     ReleaseHold {
         /// The lines to release. If absent, everything still reserved is released.
@@ -215,22 +202,6 @@ impl Release {
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let lines = self.qty.map(|qty| vec![Line { store, item, qty }]);
         Command::Release { hold: self.hold_id, lines, reason: self.reason }
-    }
-}
-
-impl Reserve {
-    /// Creates the body for a hold of exactly `qty` units with the cluster's default deadline.
-    #[must_use]
-    pub const fn new(qty: Quantity) -> Self {
-        Self { qty, ttl_seconds: None, hold_id: None, owner: None, allow_partial: false }
-    }
-
-    /// Builds the command for the given row. An absent id becomes the nil id, which is replaced with a generated one later.
-    #[must_use]
-    pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { qty, ttl_seconds, hold_id, owner, allow_partial } = self;
-        let (hold, lines) = (or_generated(hold_id), vec![Line { store, item, qty }]);
-        Command::Reserve { hold, lines, ttl_ms: ttl_ms(ttl_seconds), allow_partial, owner }
     }
 }
 

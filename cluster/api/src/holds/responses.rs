@@ -79,10 +79,18 @@ open_responses! {
     }
 }
 
+/// The name of a hold's status. The model counts a written-off block as confirmed.
+pub(crate) fn status_of_kind(kind: HoldKind, status: HoldStatus) -> &'static str {
+    if (kind, status) == (HoldKind::Block, HoldStatus::Confirmed) {
+        "WRITTEN_OFF"
+    } else {
+        status_name(status)
+    }
+}
+
 impl From<&HoldView> for Hold {
     fn from(hold: &HoldView) -> Self {
         let is_block = hold.detail.kind == HoldKind::Block;
-        let is_written_off = is_block && hold.status == HoldStatus::Confirmed;
         let lines = hold.lines.iter().map(|line| HoldLine {
             store_id: line.row.store.to_string(),
             item_id: line.row.item.to_string(),
@@ -102,7 +110,7 @@ impl From<&HoldView> for Hold {
         });
         Self {
             hold_id: hold.hold.to_string(),
-            status: if is_written_off { "WRITTEN_OFF" } else { status_name(hold.status) }.to_owned(),
+            status: status_of_kind(hold.detail.kind, hold.status).to_owned(),
             kind: (hold.detail.kind != HoldKind::Reservation)
                 .then(|| hold_kind_name(hold.detail.kind).to_owned()),
             reason: hold.detail.reason.as_ref().map(ToString::to_string),

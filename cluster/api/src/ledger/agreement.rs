@@ -132,8 +132,8 @@ impl From<Scan<AgreedRowView>> for AgreedRowPage {
 
 #[cfg(feature = "openapi")]
 pub(crate) fn describe_agreements(document: &mut crate::openapi::Document) {
-    use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
+    use crate::problem::codes::LEDGER;
     use crate::wire::route::Route;
 
     document.tag("Movements");

@@ -140,5 +140,5 @@ pub fn describe_count_list(document: &mut crate::openapi::Document) {
         .looks()
         .answers::<CountList>(200, "The count list.")
         .refuses(&[Code::UnknownItem, Code::Overloaded])
-        .refuses(crate::openapi::codes::LEDGER);
+        .refuses(crate::problem::codes::LEDGER);
 }

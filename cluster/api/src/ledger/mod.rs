@@ -14,6 +14,7 @@ pub(crate) mod run_change;
 mod stock_report;
 mod store_copy;
 pub mod ticket;
+pub(crate) mod writes;
 
 pub use agreement::{
     AgreedRow, AgreedRowPage, Agreement, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries,

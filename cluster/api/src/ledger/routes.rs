@@ -1,8 +1,6 @@
-//! The routes of the ledger and the change feed, with their batch operations and OpenAPI descriptions.
+//! The routes of the ledger and the change feed, with their OpenAPI descriptions.
 
-use super::requests::NewReversal;
-use crate::wire::operation::operations;
-use crate::wire::route::{PUBLIC, READ, STOCK, families};
+use crate::wire::route::{PUBLIC, READ, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
@@ -13,16 +11,11 @@ families! {
         Order: ("GET", "/orders/{orderId}/movements", READ, LookedUp),
         Run: ("GET", "/runs/{runId}", READ, NoStore),
     }
-    /// The route that takes back a movement that never happened.
-    ReversalRoute {
-        Reverse: ("POST", "/movements/{seq}/reverse", STOCK, Named),
-    }
     /// The route that sums up promises, counts and losses from the ledger.
     ReportRoute {
         Get: ("GET", "/report", READ, LookedUp),
     }
     /// Routes that report on stock: its value, and its movements in a period by item and in money.
-    #[non_exhaustive]
     StockReportRoute {
         Value: ("GET", "/report/stock-value", READ, LookedUp),
         Items: ("GET", "/report/items", READ, LookedUp),
@@ -43,28 +36,19 @@ families! {
     }
 }
 
-operations! {
-    ledger_commands:
-
-    Command::Reverse(_) => "reverse" ["seq" seq: u64] (body: NewReversal) => body.into_command(seq);
-}
-
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
     use holdfast_model::{Actor, Description, ItemId, Reference, RunId, StoreId};
     use serde_json::json;
 
     use super::StockReportRoute;
-    use super::{FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
+    use super::{FeedRoute, MovementRoute, ReportRoute, TicketCheckRoute, TicketRoute};
     use crate::header;
-    use crate::ledger::{
-        Cursor, FeedLine, MovementPage, NewReversal, Report, Run, SnapshotLine, StoreChanges,
-    };
+    use crate::ledger::{Cursor, FeedLine, MovementPage, Report, Run, SnapshotLine, StoreChanges};
     use crate::ledger::{ItemReport, PeriodReport, StockValueReport};
     use crate::openapi::Document;
-    use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
-    use crate::stock::Row;
+    use crate::problem::codes::LEDGER;
     use crate::ticket::{FeedTicket, NewFeedTicket};
     use crate::wire::route::Route;
     use crate::{EVENT_STREAM, Identity, NDJSON, ticket};
@@ -183,26 +167,7 @@ pub(crate) mod openapi {
                     .refuses(LEDGER),
             };
         }
-        for &route in ReversalRoute::ALL {
-            match route {
-                ReversalRoute::Reverse => document
-                    .operation(
-                        route,
-                        "reverseMovement",
-                        "Reverse a movement, a fulfillment or a return that never happened",
-                    )
-                    .takes::<NewReversal>()
-                    .changes()
-                    .answers::<Row>(200, "The row of the last reversed movement.")
-                    .refuses(&[
-                        Code::NotReversible,
-                        Code::AlreadyReversed,
-                        Code::QuantityOutOfRange,
-                        Code::ModelVersion,
-                    ])
-                    .refuses(LEDGER),
-            };
-        }
+        crate::writes::movements(document);
         document
             .operation(
                 ReportRoute::Get,

@@ -80,7 +80,8 @@ mod tests {
     #[test]
     fn only_the_event_streams_accept_a_ticket() {
         let query = Some("tickets=no&after=1&ticket=hft_abc");
-        let accepting = NODE.iter().chain(SYNC).filter(|access| find(**access, query) == Some("hft_abc"));
+        let accepting =
+            NODE.iter().chain(SYNC.iter()).filter(|access| find(**access, query) == Some("hft_abc"));
         assert_eq!(
             accepting.map(|access| access.path).collect::<Vec<_>>(),
             ["/feed", "/stores/{storeId}/feed"]

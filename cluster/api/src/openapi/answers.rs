@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_model::{DeadLetterId, GroupId, ItemId, StoreId, SubscriptionId};
+use holdfast_model::{ItemId, StoreId};
 use schemars::JsonSchema;
 
 macro_rules! answers {
@@ -19,26 +19,6 @@ macro_rules! answers {
 }
 
 answers! {
-    /// The subscription that was created or deleted.
-    SubscriptionRef {
-        /// The subscription's id.
-        subscription_id: SubscriptionId,
-    }
-    /// The dead letter that was stored, requeued or deleted.
-    DeadLetterRef {
-        /// The dead letter's id.
-        dead_letter_id: DeadLetterId,
-    }
-    /// The group that was deleted.
-    GroupRef {
-        /// The group's id.
-        group_id: GroupId,
-    }
-    /// The start of the retained ledger.
-    LedgerStart {
-        /// The oldest retained sequence number.
-        oldest_seq: u64,
-    }
     /// The response to a request that makes a node take a Raft snapshot.
     SnapshotTaken {
         /// The last log index that the snapshot covers.

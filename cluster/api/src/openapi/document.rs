@@ -136,11 +136,11 @@ impl Document {
         id: &'static str,
         summary: &'static str,
     ) -> OperationBuilder<'_> {
-        let (access, _) = access::find(access::NODE, &method.to_uppercase(), path);
+        let (access, _) = access::find(&access::NODE, &method.to_uppercase(), path);
         self.add_with_need(method, path, access.need, id, summary)
     }
 
-    fn add_with_need(
+    pub(super) fn add_with_need(
         &mut self,
         method: &str,
         path: &'static str,

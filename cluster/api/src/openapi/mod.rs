@@ -1,11 +1,10 @@
 //! Builds the OpenAPI 3.1 documents. Schemas are derived from the request and response types, so they cannot drift from them.
 //!
-//! This folder is the builder. Each resource declares its operations' parameters and error codes in its `routes.rs`, and each service
-//! assembles its document from the resources that it serves.
+//! This folder is the builder. Each resource declares its operations' parameters and error codes in its `routes.rs` and
+//! `writes.rs`, and each service assembles its document from the resources that it serves.
 
 mod answers;
 mod builder;
-pub(crate) mod codes;
 mod document;
 #[cfg(test)]
 mod generator_tests;
@@ -13,8 +12,9 @@ mod normalize;
 mod operation;
 mod problem;
 pub(crate) mod schema;
+mod write_route;
 
-pub use answers::{DeadLetterRef, GroupRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
+pub use answers::{Live, Ready, RowAt, SnapshotTaken};
 pub use builder::OperationBuilder;
 pub use document::Document;
 pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, signals, utc};

@@ -7,6 +7,7 @@ mod progress;
 mod requests;
 mod responses;
 pub(crate) mod routes;
+pub(crate) mod writes;
 
 pub use filter::*;
 pub use money::*;

@@ -2,6 +2,7 @@
 
 mod catalog;
 mod code;
+pub(crate) mod codes;
 mod explanations;
 mod json_error;
 mod merge;

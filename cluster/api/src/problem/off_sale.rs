@@ -1,107 +1,107 @@
-//! Explains a refusal whose cause is a stop-sale, a launch, a store's state, an unknown store, a changed basket, a revoked payment or a
-//! transfer that is only requested.
+//! Puts a refusal's [`Explanation`] into words: a stop-sale, a launch, a store's state, an unknown store, a changed basket, a revoked
+//! payment, a transfer that is only requested, or the status of an ended hold.
 //!
-//! These get the codes that released clients already handle, such as `insufficient_stock`. Only a launch's refusal has its cause in
-//! it, so the others are read from the state.
+//! These get the codes that released clients already handle, such as `insufficient_stock`, and name their `cause` beside it.
 
 use holdfast_model::{
-    Inventory, ItemId, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS, OrderStatus, Refusal, Source, StoreId,
-    TradingState, TransferStatus, UnsourcedLine,
+    Advice, Explanation, HoldKind, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS, Refusal, RefusalCause,
+    StoppedItem, StoreId, UnsourcedLine,
 };
 
-use super::Problem;
+use super::{ErrorCode, Problem};
+use crate::holds::status_of_kind;
 use crate::wire::time::rfc3339;
 
 impl Problem {
-    /// Adds the `cause` of `refusal`, if the state shows one that its code does not tell.
+    /// The problem for `refusal`, with the `cause` that its code does not tell.
     #[must_use]
-    pub fn explained(self, refusal: &Refusal, inventory: &Inventory) -> Self {
-        match refusal {
-            _ if refusal.launch().is_some() => self,
-            Refusal::InsufficientStock { lines, .. } => {
-                let stores = lines.iter().filter(|line| line.available == 0).map(|line| &line.row.store);
-                self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
-                    .with_store_state(inventory, stores)
+    pub fn explained(refusal: &Refusal, explanation: Option<&Explanation>) -> Self {
+        let problem = Self::from(refusal);
+        let Some(cause) = explanation.and_then(|it| it.cause.as_ref()) else { return problem };
+        match cause {
+            RefusalCause::SaleStopped(stopped) => problem.with_stop_sale(stopped),
+            RefusalCause::StoreClosed(store) => problem.with_store_state("STORE_CLOSED", store, "closed"),
+            RefusalCause::StorePaused(store, None) => {
+                problem.with_store_state("STORE_PAUSED", store, "paused")
             }
-            Refusal::StockBlocked { lines, .. } => {
-                self.with_stop_sale(inventory, lines.iter().map(|line| &line.row.item))
+            RefusalCause::StorePaused(store, Some(until)) => {
+                problem.with_store_state("STORE_PAUSED", store, &format!("paused until {}", rfc3339(*until)))
             }
-            Refusal::Unsourced { lines, .. } => {
-                let stores = lines.iter().filter_map(|line| match &line.source {
-                    Source::Store(store) => Some(store),
-                    Source::Group { .. } => None,
-                });
-                self.with_stop_sale(inventory, lines.iter().map(|line| &line.item))
-                    .with_store_state(inventory, stores)
+            RefusalCause::UnknownStore(store) => {
+                problem.caused_by("UNKNOWN_STORE", UNKNOWN_STORE).with("storeId", store.as_str())
             }
-            // A paid order has the other refusal with this code.
-            Refusal::TotalsChanged { order, .. }
-                if inventory.order(*order).is_none_or(|it| it.status == OrderStatus::Placed) =>
-            {
+            RefusalCause::LinesChanged => {
                 let detail = "the basket differs from expectedLines, so nothing was ordered; read it again and show the buyer its new price";
-                Self { detail: detail.to_owned(), ..self }.with("cause", "LINES_CHANGED")
+                Self { detail: detail.to_owned(), ..problem }.with("cause", "LINES_CHANGED")
             }
-            Refusal::OrderConflict { order, state }
-                if inventory.order(*order).and_then(|it| it.detail).is_some_and(|it| {
-                    it.tagged.is_withheld || (*state == OrderStatus::Placed && it.tagged.lacks_payment)
-                }) =>
-            {
-                self.caused_by(
-                    "PAYMENT_REVOKED",
-                    "a payment of it was revoked, so report another or commit it before its goods leave",
-                )
+            RefusalCause::PaymentRevoked => problem.caused_by(
+                "PAYMENT_REVOKED",
+                "a payment of it was revoked, so report another or commit it before its goods leave",
+            ),
+            RefusalCause::NotShipped(transfer) => {
+                let detail = format!(
+                    "transfer {transfer} is only requested; its source store must ship it first, or cancel it"
+                );
+                Self { detail, ..problem }.with("cause", "NOT_SHIPPED").with("state", "REQUESTED")
             }
-            Refusal::UnknownItem { rows, .. } if inventory.config().retention.require_known_stores => {
-                match rows.iter().find(|row| !inventory.is_known_store(&row.store)) {
-                    Some(row) => {
-                        self.caused_by("UNKNOWN_STORE", UNKNOWN_STORE).with("storeId", row.store.as_str())
-                    }
-                    None => self,
+            RefusalCause::AlreadyShipped { transfer, qty, received } => {
+                let detail = format!(
+                    "transfer {transfer} has been shipped with {qty} units, of which {received} have arrived; receive or close the \
+                     rest, and create another transfer for further goods"
+                );
+                Self { detail, ..problem }
+            }
+            &RefusalCause::HoldEnded(kind, status) => {
+                let is_confirmed =
+                    matches!(refusal, Refusal::HoldConfirmed { .. } | Refusal::HoldExists { .. });
+                if is_confirmed && kind != HoldKind::Block {
+                    problem
+                } else {
+                    problem.with("state", status_of_kind(kind, status))
                 }
             }
-            Refusal::TransferConflict { transfer, state: TransferStatus::Shipped, .. } => {
-                match inventory.transfer(*transfer) {
-                    Some(known) if known.is_request() => {
-                        let detail = format!(
-                            "transfer {transfer} is only requested; its source store must ship it first, or cancel it"
-                        );
-                        Self { detail, ..self }.with("cause", "NOT_SHIPPED").with("state", "REQUESTED")
-                    }
-                    Some(known) if known.detail.tagged.requested.is_some() => {
-                        let detail = format!(
-                            "transfer {transfer} has been shipped with {} units, of which {} have arrived; receive or close the rest, \
-                         and create another transfer for further goods",
-                            known.qty, known.received
-                        );
-                        Self { detail, ..self }
-                    }
-                    _ => self,
-                }
-            }
-            _ => self,
         }
     }
 
-    /// Names the first of `items` whose sale is stopped, unless the problem has a cause already.
+    /// Adds what concerns the command rather than its refusal: a stopped kit in its cart or order, and what to send instead.
     #[must_use]
-    pub fn with_stop_sale<'a>(
-        self,
-        inventory: &Inventory,
-        mut items: impl Iterator<Item = &'a ItemId>,
-    ) -> Self {
-        let Some((item, stop)) = items.find_map(|item| Some((item, inventory.stop_sale(item)?))) else {
-            return self;
+    pub fn with_advice(mut self, explanation: Option<&Explanation>) -> Self {
+        let Some(explanation) = explanation else { return self };
+        if let Some(kit) = &explanation.stopped_kit {
+            self = self.with_stop_sale(kit);
+        }
+        let is_short = self.code == ErrorCode::InsufficientStock && !self.more.contains_key("cause");
+        let text = match explanation.advice {
+            Some(Advice::Defer) if is_short => {
+                "an IMMEDIATE order cannot take incoming units, so place a pre-order with fulfillment DEFERRED"
+            }
+            Some(Advice::Receive) if is_short => {
+                "pre-ordered units cannot be sold before they arrive, so receive their delivery first"
+            }
+            Some(Advice::StateVersion) if self.code == ErrorCode::VersionConflict => {
+                "an edit needs ifVersion once its order has had a cancellation, a fulfillment or another edit"
+            }
+            _ => return self,
         };
-        let reason = stop.reason.as_ref().map_or("", |reason| reason.as_str());
+        Self { detail: format!("{}; {text}", self.detail), ..self }
+    }
+
+    /// Names a stop-sale, unless the problem has a cause already.
+    fn with_stop_sale(self, StoppedItem { item, reason }: &StoppedItem) -> Self {
+        let reason = reason.as_ref().map_or("", |reason| reason.as_str());
         let text = format!("the sale of {item} is stopped: {reason}");
         // The advice for blocked units does not apply.
-        let explained = if self.code == super::ErrorCode::StockBlocked && !self.more.contains_key("cause") {
+        let explained = if self.code == ErrorCode::StockBlocked && !self.more.contains_key("cause") {
             Self { detail: format!("{text}; it cannot be handed over, even with force"), ..self }
                 .with("cause", "SALE_STOPPED")
         } else {
             self.caused_by("SALE_STOPPED", &text)
         };
-        explained.with_first("itemId", item.as_str())
+        if explained.more.contains_key("itemId") {
+            explained
+        } else {
+            explained.with("itemId", item.as_str())
+        }
     }
 
     pub(super) fn with_launch(self, line: &UnsourcedLine, launch: &LaunchRefusal) -> Self {
@@ -133,23 +133,11 @@ impl Problem {
         Self { detail, ..problem }.with("cause", launch.cause.name()).with("itemId", item.as_str())
     }
 
-    fn with_store_state<'a>(
-        self,
-        inventory: &Inventory,
-        mut stores: impl Iterator<Item = &'a StoreId>,
-    ) -> Self {
-        let not_open =
-            |store| Some((store, inventory.store_record(store).filter(|it| it.state != TradingState::Open)?));
-        let Some((store, record)) = stores.find_map(not_open).filter(|_| !self.more.contains_key("cause"))
-        else {
+    fn with_store_state(self, cause: &str, store: &StoreId, state: &str) -> Self {
+        if self.more.contains_key("cause") {
             return self;
-        };
-        let (cause, text) = match (record.state, record.paused_until) {
-            (TradingState::Closed, _) => ("STORE_CLOSED", format!("store {store} is closed")),
-            (_, Some(until)) => ("STORE_PAUSED", format!("store {store} is paused until {}", rfc3339(until))),
-            (_, None) => ("STORE_PAUSED", format!("store {store} is paused")),
-        };
-        self.caused_by(cause, &text).with("storeId", store.as_str())
+        }
+        self.caused_by(cause, &format!("store {store} is {state}")).with("storeId", store.as_str())
     }
 
     fn caused_by(self, cause: &str, text: &str) -> Self {
@@ -158,10 +146,6 @@ impl Problem {
         }
         Self { detail: format!("{}; {text}", self.detail), ..self }.with("cause", cause)
     }
-
-    fn with_first(self, name: &str, value: &str) -> Self {
-        if self.more.contains_key(name) { self } else { self.with(name, value) }
-    }
 }
 
 pub(super) fn look_alike_store(store: &StoreId, existing: &StoreId) -> Problem {
@@ -169,7 +153,7 @@ pub(super) fn look_alike_store(store: &StoreId, existing: &StoreId) -> Problem {
         "the store \"{existing}\" exists, and \"{store}\" differs from it only in case, accents or spaces; use the existing id, or give \
          a new store a distinct one"
     );
-    Problem::new(super::ErrorCode::UnknownItem, detail)
+    Problem::new(ErrorCode::UnknownItem, detail)
         .with("cause", "UNKNOWN_STORE")
         .with("storeId", store.as_str())
         .with("existingStoreId", existing.as_str())

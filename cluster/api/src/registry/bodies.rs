@@ -72,6 +72,13 @@ pub struct NewDeadLetter {
 }
 
 open_responses! {
+    /// The dead letter that was stored, requeued or deleted.
+    #[cfg_attr(feature = "openapi", schemars(deny_unknown_fields))]
+    DeadLetterRef {
+        /// The dead letter's id.
+        dead_letter_id: DeadLetterId,
+    }
+
     /// A webhook subscription, which has movements or order events posted to a URL.
     Subscription {
         /// The id that identifies this subscription in request paths.

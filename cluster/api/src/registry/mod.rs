@@ -6,6 +6,7 @@ mod post_url;
 pub(crate) mod routes;
 #[cfg(feature = "openapi")]
 pub(crate) mod webhooks;
+pub(crate) mod writes;
 
 pub use bodies::*;
 pub use groups::*;

@@ -46,6 +46,13 @@ open_requests! {
 }
 
 open_responses! {
+    /// The group that was deleted.
+    #[cfg_attr(feature = "openapi", schemars(deny_unknown_fields))]
+    GroupRef {
+        /// The group's id.
+        group_id: GroupId,
+    }
+
     /// The availability of items in stores, all at one sequence number.
     Availability {
         /// The sequence number of the last movement that the quantities include.
@@ -353,7 +360,7 @@ mod tests {
         assert_eq!(command(r#"{"storeIds":["1"]}"#).unwrap(), released);
         let deepest = command(r#"{"storeIds":["1"],"strategy":"DEEPEST"}"#).unwrap();
         assert_eq!(deepest.options().tagged.strategy, Some(Strategy::Deepest));
-        assert_eq!(deepest.properties().model_version, 8);
+        assert_eq!(deepest.model_version(), 8);
         let error = command(r#"{"storeIds":["1"],"strategy":"NEAREST"}"#).unwrap_err().to_string();
         assert!(error.contains("`ORDERED` or `DEEPEST`"), "{error}");
     }

@@ -5,6 +5,7 @@ mod facts;
 mod requests;
 mod responses;
 pub(crate) mod routes;
+pub(crate) mod writes;
 
 pub use availability::*;
 pub use facts::*;

@@ -1,63 +1,30 @@
-//! The routes of heartbeats with their OpenAPI descriptions, and the batch operations of a store.
+//! The read routes of stores, with their OpenAPI descriptions.
 
-use holdfast_model::{Command, StoreId};
-
-use super::bodies::Heartbeat;
-use super::event::ReportedEvent;
-use super::notice::NewNotice;
-use crate::wire::operation::operations;
-use crate::wire::parameters::Retire;
-use crate::wire::route::{ADMIN, READ, STOCK, families};
+use crate::wire::route::{READ, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
-    /// Routes for one store's heartbeats. The sync service relays them.
+    /// The route that reads a store's status. The sync service relays it.
     StoreRoute {
         Get: ("GET", "/stores/{storeId}", READ, Named),
-        Heartbeat: ("POST", "/stores/{storeId}/heartbeat", STOCK, Named),
-        StopMonitoring: ("DELETE", "/stores/{storeId}/heartbeat", STOCK, Named),
     }
-    /// The route that lists the stores that send heartbeats. `/stores` is taken by the sync service's list.
+    /// Routes that list stores, or a store's orders. Every store may read the directory, so that its staff can choose where goods go.
     StoreListRoute {
+        // `/stores` is taken by the sync service's list.
         List: ("GET", "/heartbeats", READ, LookedUp),
-    }
-    /// The route that pauses and resumes the write-back of a store's agent.
-    #[non_exhaustive]
-    WriteBackRoute {
-        Change: ("PUT", "/stores/{storeId}/write-back", ADMIN, Named),
-    }
-    /// Routes for the stores' records. Every store may read the directory, so that its staff can choose where goods go.
-    #[non_exhaustive]
-    StoreRecordRoute {
-        Put: ("PUT", "/stores/{storeId}", STOCK, Named),
-        Delete: ("DELETE", "/stores/{storeId}", STOCK, Named),
         OpenOrders: ("GET", "/stores/{storeId}/open-orders", READ, Named),
         Directory: ("GET", "/store-directory", READ, NoStore),
     }
-}
-
-operations! {
-    store_commands:
-
-    Command::Heartbeat(_) =>
-        "heartbeat" ["storeId" store: StoreId] (body: Heartbeat) => body.into_command(store)?;
-    Command::StopMonitoring { .. } =>
-        "stopMonitoring" ["storeId" store: StoreId] (_: Retire) => Command::StopMonitoring { store };
-    Command::StoreEvent(_) =>
-        "storeEvent" ["storeId" store: StoreId] (body: ReportedEvent) => body.into_command(&store)?;
-    Command::DeadLetter { action: LetterAction::Keep { .. }, .. } =>
-        "notice" ["storeId" store: StoreId] (body: NewNotice) => body.into_command(store);
 }
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
     use holdfast_model::StoreId;
 
-    use super::{StoreListRoute, StoreRecordRoute, StoreRoute, WriteBackRoute};
+    use super::{StoreListRoute, StoreRoute};
     use crate::openapi::Document;
-    use crate::problem::ErrorCode as Code;
-    use crate::stores::{Heartbeat, StoreStatus, StoreStatusPage, WriteBackChange};
-    use crate::stores::{StoreChange, StoreDirectory, StoreOrderPage};
+    use crate::stores::{StoreDirectory, StoreOrderPage};
+    use crate::stores::{StoreStatus, StoreStatusPage};
     use crate::wire::route::Route;
 
     /// Adds the operations on one store's heartbeats.
@@ -73,50 +40,15 @@ pub(crate) mod openapi {
                     )
                     .looks()
                     .answers::<StoreStatus>(200, "The store's status."),
-                StoreRoute::Heartbeat => document
-                    .operation(route, "heartbeat", "Report how far a store's events have been delivered")
-                    .takes::<Heartbeat>()
-                    .changes()
-                    .answers::<StoreStatus>(200, "The store's status.")
-                    .refuses(&[Code::ModelVersion, Code::MonitoringFull, Code::UnknownItem]),
-                StoreRoute::StopMonitoring => document
-                    .operation(
-                        route,
-                        "stopMonitoring",
-                        "Stop expecting heartbeats from a store until its next one",
-                    )
-                    .changes()
-                    .answers::<StoreStatus>(200, "The store's status.")
-                    .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType]),
             };
         }
+        crate::writes::heartbeats(document);
     }
 
     pub fn describe_store_records(document: &mut Document) {
-        for &route in StoreRecordRoute::ALL {
+        for &route in StoreListRoute::ALL {
             match route {
-                StoreRecordRoute::Put => document
-                    .operation(route, "putStore", "Create, name, pause, close or open a store")
-                    .may_take::<StoreChange>()
-                    .changes()
-                    .answers::<StoreStatus>(200, "The store's status.")
-                    .refuses(&[
-                        Code::ModelVersion,
-                        Code::MonitoringFull,
-                        Code::UnknownItem,
-                        Code::VersionConflict,
-                    ]),
-                StoreRecordRoute::Delete => document
-                    .operation(
-                        route,
-                        "deleteStore",
-                        "Delete a store's record, which leaves it open with its rows",
-                    )
-                    .query::<u64>("ifVersion", "Refuses the request unless the record has this `version`.")
-                    .changes()
-                    .answers::<StoreStatus>(200, "The store's status.")
-                    .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType, Code::VersionConflict]),
-                StoreRecordRoute::OpenOrders => document
+                StoreListRoute::OpenOrders => document
                     .operation(
                         route,
                         "storeOrders",
@@ -126,36 +58,21 @@ pub(crate) mod openapi {
                     .pages()
                     .looks()
                     .answers::<StoreOrderPage>(200, "A page of orders."),
-                StoreRecordRoute::Directory => document
+                StoreListRoute::Directory => document
                     .operation(route, "storeDirectory", "List the ids, names and states of all stores")
                     .query::<StoreId>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()
                     .answers::<StoreDirectory>(200, "A page of stores."),
+                StoreListRoute::List => document
+                    .operation(route, "storeStatuses", "List the stores that send heartbeats")
+                    .query::<bool>("silent", "Only silent stores.")
+                    .query::<StoreId>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<StoreStatusPage>(200, "A page of the caller's stores."),
             };
         }
-    }
-
-    pub fn describe_write_back(document: &mut Document) {
-        document
-            .operation(
-                WriteBackRoute::Change,
-                "changeWriteBack",
-                "Pause or resume the write-back of a store's agent",
-            )
-            .takes::<WriteBackChange>()
-            .changes()
-            .answers::<StoreStatus>(200, "The store's status.")
-            .refuses(&[Code::ModelVersion, Code::StoreNotMonitored]);
-    }
-
-    pub fn describe_store_list(document: &mut Document) {
-        document
-            .operation(StoreListRoute::List, "storeStatuses", "List the stores that send heartbeats")
-            .query::<bool>("silent", "Only silent stores.")
-            .query::<StoreId>("after", "The `next` value of the previous page.")
-            .pages()
-            .looks()
-            .answers::<StoreStatusPage>(200, "A page of the caller's stores.");
+        crate::writes::stores(document);
     }
 }

@@ -1,6 +1,7 @@
 //! Tests that cover more than one API resource.
 
 mod commands;
+mod explanations;
 mod extreme_values;
 mod fuzz;
 
@@ -9,7 +10,7 @@ use std::time::Duration;
 use holdfast_model::{HoldId, Quantity};
 use serde_json::{from_value, json};
 
-use crate::routes::StockRoute;
+use crate::writes;
 use crate::{Count, Receive, Release, ReleaseHold, ReportPayment, Reserve, Sale, header};
 
 #[test]
@@ -21,7 +22,7 @@ fn the_timeout_header_is_rounded_up_and_never_zero() {
 
 #[test]
 fn ids_are_encoded_into_the_parameters_of_a_path() {
-    let path = StockRoute::Adjust.access().path_with(&[&"S 1", &"TEE/RED"]);
+    let path = writes::ADJUST.access().path_with(&[&"S 1", &"TEE/RED"]);
     assert_eq!(path, "/inventory/S%201/items/TEE%2FRED/adjust");
 }
 

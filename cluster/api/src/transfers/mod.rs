@@ -3,6 +3,7 @@
 mod requests;
 mod responses;
 pub(crate) mod routes;
+pub(crate) mod writes;
 
 pub use requests::*;
 pub use responses::*;

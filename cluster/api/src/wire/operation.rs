@@ -1,10 +1,8 @@
-//! The machinery behind the tables of batch operations, in which each resource says how a JSON command of a batch is parsed.
+//! Decodes the members of one command in a JSON batch.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-#[cfg(feature = "openapi")]
-use schemars::{Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use serde::de::value::MapDeserializer;
 use serde::{Deserialize, Serialize};
@@ -65,16 +63,6 @@ impl Members<'_> {
 #[serde(transparent)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
 
-/// The parts of the JSON schema of one batch operation: its `op` name, its id fields and its body.
-#[cfg(feature = "openapi")]
-pub struct OperationSchema {
-    pub op: &'static str,
-    /// The names and schemas of the id fields, such as `storeId`, that are path parameters when the command is sent outside a
-    /// batch.
-    pub ids: Vec<(&'static str, Schema)>,
-    pub body: Schema,
-}
-
 /// The error's message without its line and column, which are relative to one JSON field's value and would mislead the client.
 fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
@@ -83,49 +71,3 @@ fn without_position(error: &serde_json::Error) -> String {
         _ => text,
     }
 }
-
-/// One `op` of a JSON batch.
-pub struct Operation {
-    pub op: &'static str,
-    pub parse: fn(&mut Members<'_>) -> Result<holdfast_model::Command, InvalidCommand>,
-    #[cfg(feature = "openapi")]
-    pub schema: fn(&mut SchemaGenerator) -> OperationSchema,
-}
-
-/// Defines a resource's `OPERATIONS`, and a macro that expands to the pattern of their commands. A row has this form:
-///
-/// ```text
-/// pattern of the command => "op" ["idMember" variable: IdType, ...] (variable: BodyType) => the command;
-/// ```
-///
-/// `batch::operations` matches on all the patterns, so a new command does not compile until it has a row or is exempt there.
-macro_rules! operations {
-    (
-        $commands:ident:
-        $(
-            $pattern:pat => $op:literal [$($member:literal $id:ident: $id_type:ty),*] ($body:tt: $body_type:ty)
-                => $command:expr;
-        )*
-    ) => {
-        pub(crate) const OPERATIONS: &[$crate::wire::operation::Operation] = &[$($crate::wire::operation::Operation {
-            op: $op,
-            parse: |members| {
-                $(let $id: $id_type = members.take($member)?;)*
-                let $body: $body_type = members.rest()?;
-                Ok($command)
-            },
-            #[cfg(feature = "openapi")]
-            schema: |generator| $crate::wire::operation::OperationSchema {
-                op: $op,
-                ids: vec![$(($member, generator.subschema_for::<$id_type>())),*],
-                body: <$body_type as schemars::JsonSchema>::json_schema(generator),
-            },
-        }),*];
-
-        macro_rules! $commands {
-            () => { $($pattern)|* };
-        }
-        pub(crate) use $commands;
-    };
-}
-pub(crate) use operations;

@@ -3,6 +3,7 @@
 //! It advances the clock, deduplicates each request, runs its command and builds the reply. `transaction` adds atomic batches.
 
 mod archive;
+pub(crate) mod explanation;
 mod guards;
 mod perform;
 mod receipt_notices;
@@ -53,7 +54,8 @@ impl Inventory {
         self.apply_in_parts(entry, true, &mut |_| {})
     }
 
-    /// Like `apply`, for a member on which no client is waiting for the entry. Only refusals are returned as replies.
+    /// Like `apply`, for a member on which no client is waiting for the entry. Only refusals are returned as replies, and
+    /// they are not explained.
     pub fn apply_unasked(&mut self, entry: &Entry) -> Applied {
         self.apply_in_parts(entry, false, &mut |_| {})
     }
@@ -83,6 +85,7 @@ impl Inventory {
         take: &mut dyn FnMut(&mut Vec<Record>),
     ) -> Applied {
         let mut replies = Vec::with_capacity(if is_asked { entry.requests.len() } else { 0 });
+        let mut explanations = Vec::new();
         let (before, old_offset_ms) = self.clock.utc();
         if let Some(offset) = entry.utc_offset_ms {
             self.clock.utc_offset_ms = Some(offset);
@@ -113,6 +116,17 @@ impl Inventory {
                 let batch;
                 (batch, rest) = others.split_at(others.len().min(commands as usize));
                 let all = self.apply_atomically(&mut step, first, batch);
+                if is_asked {
+                    // The first reply is the marker's.
+                    for (position, (request, reply)) in
+                        (replies.len() + 1..).zip(batch.iter().zip(all.iter().skip(1)))
+                    {
+                        let refusal = reply.result.as_ref().err();
+                        explanations.extend(
+                            refusal.and_then(|it| Some((position, self.explain(&request.command, it)?))),
+                        );
+                    }
+                }
                 replies.extend(all.into_iter().filter(|reply| is_asked || reply.result.is_err()));
             } else {
                 let is_plain = |request: &&Request| !matches!(request.command, Command::Atomic { .. });
@@ -125,6 +139,13 @@ impl Inventory {
                     if let Some(refusal) = self.version_refusal(&request.command) {
                         replies.push(refused(refusal));
                     } else if let Some(reply) = decide(self, &mut step, request) {
+                        if let Err(refusal) = &reply.result
+                            && is_asked
+                        {
+                            explanations.extend(
+                                self.explain(&request.command, refusal).map(|it| (replies.len(), it)),
+                            );
+                        }
                         replies.push(reply);
                     }
                     self.review_arrivals(&mut step);
@@ -136,7 +157,7 @@ impl Inventory {
             }
         }
         self.update_lists();
-        Applied { replies, records: step.records, trim_before: step.trim_before }
+        Applied { replies, explanations, records: step.records, trim_before: step.trim_before }
     }
 
     /// Archives old records, and brings back those that `requests` need. Returns false if their look-up is missing or outdated.

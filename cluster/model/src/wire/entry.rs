@@ -122,14 +122,24 @@ impl Request {
 }
 
 /// The result of applying an entry.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, Eq)]
 pub struct Applied {
     /// One reply for each command, in order.
     pub replies: Vec<Reply>,
+    /// What the state showed at the time of each refusal.
+    pub explanations: crate::Explanations,
     /// Every movement and order event, in order. Their sequence numbers have no gaps.
     pub records: Vec<Record>,
     /// If set, the caller must delete the ledger records before this sequence.
     pub trim_before: Option<Seq>,
+}
+
+/// Compares what all members must agree on. Only one of them has the explanations.
+impl PartialEq for Applied {
+    fn eq(&self, other: &Self) -> bool {
+        let Self { replies, explanations: _, records, trim_before } = self;
+        (replies, records, trim_before) == (&other.replies, &other.records, &other.trim_before)
+    }
 }
 
 impl Applied {

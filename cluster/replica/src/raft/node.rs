@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{Command, Inventory, Reply, Request, Seq, split_requests};
+use holdfast_model::{Command, Explanations, Inventory, Reply, Request, Seq, split_requests};
 use openraft::alias::InstantOf;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft};
@@ -58,6 +58,7 @@ struct Progress {
     /// The reason for which the last attempt was not proposed, if it was the archive.
     obstacle: Option<ArchiveError>,
     replies: Vec<Reply>,
+    explanations: Explanations,
     /// The requests that have a reply without having been proposed.
     refused: Vec<Request>,
 }
@@ -94,9 +95,11 @@ impl<H: Host> RaftNode<H> {
             }
         };
         let attempt = H::Runtime::timeout(timeout, in_turns).await;
-        let Progress { ticket, obstacle, replies, mut refused } = progress;
+        let Progress { ticket, obstacle, replies, explanations, mut refused } = progress;
         let error = match attempt {
-            Ok(Ok(())) => return Ok(Submitted { replies, applied_seq: self.state.applied_seq() }),
+            Ok(Ok(())) => {
+                return Ok(Submitted { replies, explanations, applied_seq: self.state.applied_seq() });
+            }
             Ok(Err(error)) => error,
             Err(_) if ticket.is_some_and(|ticket| !ticket.cancel()) => SubmitError::OutcomeUnknown,
             Err(_) => obstacle.map_or(SubmitError::NoLeader, SubmitError::Archive),
@@ -118,7 +121,7 @@ impl<H: Host> RaftNode<H> {
         start: &Moment<H>,
         timeout: Duration,
     ) -> Result<(), SubmitError> {
-        let Progress { ticket, obstacle, replies, refused } = progress;
+        let Progress { ticket, obstacle, replies, explanations, refused } = progress;
         loop {
             self.check_running().map_err(SubmitError::Stopped)?;
             match self.leader() {
@@ -144,7 +147,10 @@ impl<H: Host> RaftNode<H> {
                         }
                     };
                     match mine.result().await {
-                        ProposalResult::Applied(mut more, rest) => {
+                        ProposalResult::Applied(mut more, explained, rest) => {
+                            for (position, explanation) in explained {
+                                explanations.push((replies.len() + position, explanation));
+                            }
                             if replies.is_empty() {
                                 *replies = more;
                             } else {

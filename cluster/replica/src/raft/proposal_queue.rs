@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use holdfast_model::{ClusterTime, Refusal, Reply, Request, split_requests};
+use holdfast_model::{ClusterTime, Explanations, Refusal, Reply, Request, split_requests};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
@@ -24,7 +24,7 @@ pub const MAX_ENTRY_BYTES: usize = 64 << 20;
 #[derive(Debug)]
 pub enum ProposalResult {
     /// The first commands were committed and applied. The others did not fit into the entry, and are returned to the caller.
-    Applied(Vec<Reply>, Vec<Request>),
+    Applied(Vec<Reply>, Explanations, Vec<Request>),
     /// Admission refused the first commands. All commands are returned to the caller.
     Refused(Vec<Refusal>, Vec<Request>),
     /// The commands were not appended to the log, because their deadline passed or this member cannot currently act as leader. They
@@ -85,7 +85,7 @@ impl QueuedCommands {
 
     /// Sends the result to the caller, and adds the deferred commands to those that it returns.
     pub fn settle(mut self, mut result: ProposalResult) {
-        if let ProposalResult::Applied(_, returned) | ProposalResult::NotHanded(returned) = &mut result {
+        if let ProposalResult::Applied(_, _, returned) | ProposalResult::NotHanded(returned) = &mut result {
             returned.append(&mut self.deferred);
         }
         // The send fails only if the caller has stopped waiting.

@@ -367,6 +367,8 @@ impl<H: Host> Proposer<H> {
             EntryOutcome::Applied(applied) => {
                 let is_one = callers.len() == 1;
                 let mut replies = applied.replies.into_iter();
+                let mut explanations = applied.explanations.into_iter().peekable();
+                let mut first = 0;
                 for caller in callers {
                     // A single caller gets all the replies without a copy, which matters for a large batch.
                     let own: Vec<Reply> = if is_one {
@@ -374,7 +376,14 @@ impl<H: Host> Proposer<H> {
                     } else {
                         replies.by_ref().take(caller.commands()).collect()
                     };
-                    caller.settle(ProposalResult::Applied(own, Vec::new()));
+                    let mut explained = Vec::new();
+                    while let Some((position, it)) =
+                        explanations.next_if(|(position, _)| *position < first + own.len())
+                    {
+                        explained.push((position - first, it));
+                    }
+                    first += own.len();
+                    caller.settle(ProposalResult::Applied(own, explained, Vec::new()));
                 }
             }
             EntryOutcome::NotAppended(requests) => {

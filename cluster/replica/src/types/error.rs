@@ -1,6 +1,6 @@
 //! The results and errors that the replica's operations return to `node`.
 
-use holdfast_model::{Reply, Seq};
+use holdfast_model::{Explanation, Explanations, Refusal, Reply, Seq};
 
 use crate::types::Member;
 
@@ -11,6 +11,52 @@ pub struct Submitted {
     pub replies: Vec<Reply>,
     /// The sequence number of the last movement applied when the response was built.
     pub applied_seq: Seq,
+    /// What the state showed at the time of each refusal.
+    pub explanations: Explanations,
+}
+
+impl Submitted {
+    /// Replies that have no explanations.
+    #[must_use]
+    pub const fn new(replies: Vec<Reply>, applied_seq: Seq) -> Self {
+        Self { replies, applied_seq, explanations: Vec::new() }
+    }
+
+    /// The explanation of the reply at `position`, if it has one.
+    #[must_use]
+    pub fn explanation(&self, position: usize) -> Option<&Explanation> {
+        let found = self.explanations.binary_search_by_key(&position, |(position, _)| *position);
+        found.ok().map(|index| &self.explanations[index].1)
+    }
+
+    /// Inserts the refusals of requests that were not submitted. `verdicts` has `None` for each request that was.
+    #[must_use]
+    pub fn with_refusals(self, verdicts: impl IntoIterator<Item = Option<Refusal>>) -> Self {
+        let mut merged = Self::new(Vec::new(), self.applied_seq);
+        let mut replies = self.replies.into_iter().enumerate();
+        let mut explanations = self.explanations.into_iter().peekable();
+        for verdict in verdicts {
+            if let Some(refusal) = verdict {
+                merged.replies.push(Reply { result: Err(refusal), seq: Seq(0), replayed: false });
+            } else if let Some((position, reply)) = replies.next() {
+                let own = explanations.next_if(|(of, _)| *of == position);
+                merged.explanations.extend(own.map(|(_, it)| (merged.replies.len(), it)));
+                merged.replies.push(reply);
+            }
+        }
+        merged
+    }
+
+    /// Replaces the replies at `positions`, which ascend, with those of a retry of their requests.
+    pub fn replace(&mut self, positions: &[usize], retried: Self) {
+        self.applied_seq = retried.applied_seq;
+        for (&position, reply) in positions.iter().zip(retried.replies) {
+            self.replies[position] = reply;
+        }
+        self.explanations.retain(|(position, _)| positions.binary_search(position).is_err());
+        self.explanations.extend(retried.explanations.into_iter().map(|(index, it)| (positions[index], it)));
+        self.explanations.sort_by_key(|(position, _)| *position);
+    }
 }
 
 /// Why submitted commands were not applied, or are not known to have been.

@@ -335,7 +335,8 @@ fn periods_agree_with_naive_books_and_with_the_report_of_losses() {
         for (first, last) in (0..DAYS).map(|day| (day, day)).chain([(0, DAYS - 1), (1, 4)]) {
             let context = format!("seed {seed}, days {first} to {last}");
             let chain = checked_chain(&trade, first, last, &context);
-            let catalog = |item: &holdfast_model::ItemId| entry_or_blank(&trade.shop.inventory, item);
+            let catalog =
+                |item: &holdfast_model::ItemId| holdfast_api::entry_or_blank(&trade.shop.inventory, item);
             let zone = Zone::UTC;
             let mut builder =
                 ReportBuilder::new(&zone, Day::of(utc(24 * first))..=Day::of(utc(24 * last)), &catalog);

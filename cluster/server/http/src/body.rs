@@ -75,8 +75,8 @@ pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Res
 ///
 /// # Errors
 /// If the content type is not JSON, or the body is not an array of valid `T`s.
-pub fn json_array<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<Vec<T>, Problem> {
-    json_starting_with(headers, body, (b'[', "the body must be a JSON array"), json_error_code::<Vec<T>>)
+pub fn json_array<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Problem> {
+    json_starting_with(headers, body, (b'[', "the body must be a JSON array"), json_error_code::<T>)
 }
 
 /// Chooses the error code for a body that failed to decode.

@@ -11,6 +11,7 @@ use axum::http::Method;
 use axum::response::Response;
 use axum::routing::{MethodFilter, on};
 use holdfast_api::routes::{Access, Route};
+use holdfast_api::writes::WriteRoute;
 
 type ResponseFuture = Pin<Box<dyn Future<Output = Response> + Send>>;
 
@@ -31,51 +32,58 @@ impl<S: Clone + 'static> Handler<(), S> for Endpoint<S> {
     }
 }
 
-/// A router that records which routes are mounted on it, which axum does not expose.
+/// Routes with their handlers. The methods of one path appear in the `Allow` header in this order.
 pub struct Routes<S> {
-    router: Router<S>,
-    mounted: Vec<Access>,
+    endpoints: Vec<(Access, Endpoint<S>)>,
 }
 
 impl<S: Clone + Send + Sync + 'static> Routes<S> {
     /// Builds a router with every route of the enum `R`. `endpoint_for` returns each route's handler. It should match without a
     /// wildcard, so that a route without a handler is a compile error. A `GET` route also serves `HEAD`.
-    ///
-    /// # Panics
-    /// When the route table has an invalid method or path, or defines a route twice.
     pub fn of<R: Route>(endpoint_for: impl Fn(R) -> Endpoint<S>) -> Self {
-        Self::mount(&mut R::ALL.iter().map(|&route| (route.definition(), endpoint_for(route))))
+        Self { endpoints: R::ALL.iter().map(|&route| (route.definition(), endpoint_for(route))).collect() }
     }
 
-    fn mount(endpoints: &mut dyn Iterator<Item = (Access, Endpoint<S>)>) -> Self {
-        let (mut router, mut mounted) = (Router::<S>::new(), Vec::new());
-        for (definition, endpoint) in endpoints {
-            let method: Method = definition.method.parse().expect("the route table has valid methods");
-            let filter = MethodFilter::try_from(method).expect("the route table has standard methods");
-            router = router.route(definition.path, on(filter, endpoint));
-            mounted.push(definition);
-        }
-        Self { router, mounted }
+    /// Adds one route, such as a write that needs a handler of its own.
+    #[must_use]
+    pub fn with(mut self, route: Access, endpoint: Endpoint<S>) -> Self {
+        self.endpoints.push((route, endpoint));
+        self
+    }
+
+    /// Adds a write route with the server's `generic` handler, unless [`Self::with`] has given it another.
+    pub fn add_write(&mut self, route: &WriteRoute, generic: Endpoint<S>) {
+        let access = route.access;
+        let own =
+            self.endpoints.iter().position(|(it, _)| (it.method, it.path) == (access.method, access.path));
+        let endpoint = own.map_or(generic, |position| self.endpoints.remove(position).1);
+        // `Allow` lists the method that creates a resource before those that read and change it.
+        self.endpoints.insert(if route.creates { 0 } else { self.endpoints.len() }, (access, endpoint));
     }
 
     /// Adds the routes of `other`.
-    ///
-    /// # Panics
-    /// When both have the same route.
     #[must_use]
-    pub fn merge(self, other: Self) -> Self {
-        Self { router: self.router.merge(other.router), mounted: [self.mounted, other.mounted].concat() }
+    pub fn merge(mut self, other: Self) -> Self {
+        self.endpoints.extend(other.endpoints);
+        self
     }
 
     /// The method and path of every mounted route. Tests use it to find routes that a server forgot to merge into its router.
     #[must_use]
     pub fn mounted(&self) -> BTreeSet<(String, String)> {
-        self.mounted.iter().map(|route| (route.method.to_owned(), route.path.to_owned())).collect()
+        self.endpoints.iter().map(|(route, _)| (route.method.to_owned(), route.path.to_owned())).collect()
     }
 
     /// Returns the axum router with all mounted routes.
+    ///
+    /// # Panics
+    /// When a route has an invalid method or path, or is mounted twice.
     pub fn into_router(self) -> Router<S> {
-        self.router
+        self.endpoints.into_iter().fold(Router::new(), |router, (route, endpoint)| {
+            let method: Method = route.method.parse().expect("the route table has valid methods");
+            let filter = MethodFilter::try_from(method).expect("the route table has standard methods");
+            router.route(route.path, on(filter, endpoint))
+        })
     }
 }
 
@@ -85,6 +93,7 @@ mod tests {
     use axum::http::StatusCode;
     use axum::http::header::ALLOW;
     use holdfast_api::routes::SettingsRoute;
+    use holdfast_api::writes::TRIM_LEDGER;
     use tower::ServiceExt;
 
     use super::*;
@@ -94,9 +103,10 @@ mod tests {
         let routes = Routes::<()>::of(|route| match route {
             SettingsRoute::Get => endpoint(|| async { StatusCode::OK }),
             SettingsRoute::Configure => endpoint(|| async { StatusCode::ACCEPTED }),
-            SettingsRoute::TrimLedger => endpoint(|| async { StatusCode::NO_CONTENT }),
         });
         assert_eq!(routes.mounted().len(), SettingsRoute::ALL.len());
+        let mut routes = routes.with(TRIM_LEDGER.access(), endpoint(|| async { StatusCode::NO_CONTENT }));
+        routes.add_write(&TRIM_LEDGER.route, endpoint(|| async { StatusCode::NOT_IMPLEMENTED }));
         let router = routes.into_router();
         for (method, path, status, allow) in [
             ("GET", "/config", 200, None),

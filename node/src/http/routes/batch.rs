@@ -12,6 +12,7 @@ use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{Command, Effect, Outcome, Refusal, Reply, Seq, VERSION_10, codec, encode_replies};
+use holdfast_replica::Submitted;
 use serde::{Serialize, Serializer};
 
 use super::calls::calls;
@@ -19,9 +20,8 @@ use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::read_path::parse_query;
-use crate::http::reply::RefusalContext;
 use crate::http::write::idempotency::{KeyText, Submission};
-use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all_async, is_octets};
+use crate::http::write::{BackgroundTurn, BufferedRequest, execute_async, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
@@ -92,14 +92,12 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
     let is_empty = created.is_empty();
-    let respond = move |replies: &[Reply], ended: &RefusalContext| {
-        answer(ended, encoding, is_atomic, &created, replies)
-    };
+    let respond = move |submitted: &Submitted| answer(encoding, is_atomic, &created, submitted);
     let submission = submission_of(commands, is_atomic, &buffered.parts)?;
     if is_empty {
         buffered.validate_routing_headers(&app)?;
         let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-        return Ok(respond(is_atomic.then_some(of_marker).as_slice(), &RefusalContext::default()));
+        return Ok(respond(&Submitted::new(Vec::from_iter(is_atomic.then_some(of_marker)), Seq(0))));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
     let requests = &submission.requests;
@@ -117,8 +115,8 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     };
     let max_inline_bytes =
         if matches!(encoding, Encoding::Json) { MAX_INLINE_JSON_BYTES } else { MAX_INLINE_BYTES };
-    let response = execute_all_async(&app, &buffered, submission, |submitted, ended| async move {
-        let encode = move || respond(&submitted.replies, &ended);
+    let response = execute_async(&app, &buffered, submission, |submitted| async move {
+        let encode = move || respond(&submitted);
         if bytes <= max_inline_bytes {
             encode()
         } else {
@@ -231,38 +229,30 @@ fn too_many_commands() -> Problem {
 }
 
 /// Builds the response. The replies to an atomic batch start with that to its marker, which `created` does not cover.
-fn answer(
-    ended: &RefusalContext,
-    encoding: Encoding,
-    is_atomic: bool,
-    created: &[bool],
-    replies: &[Reply],
-) -> Response {
-    match (encoding, replies.split_first()) {
-        (Encoding::Binary, _) => with_body(200, OCTET_STREAM, encode_replies(replies)),
-        (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
-            Ok(_) => outcomes(ended, created, rest),
-            Err(Refusal::KeyReused) => problem(&Problem::from(&Refusal::KeyReused)),
-            Err(_) => aborted(ended, rest),
-        },
-        (Encoding::Json, _) => outcomes(ended, created, replies),
+fn answer(encoding: Encoding, is_atomic: bool, created: &[bool], submitted: &Submitted) -> Response {
+    if matches!(encoding, Encoding::Binary) {
+        return with_body(200, OCTET_STREAM, encode_replies(&submitted.replies));
     }
-}
-
-fn aborted(ended: &RefusalContext, replies: &[Reply]) -> Response {
-    let failures = replies.iter().enumerate().filter_map(|(place, reply)| match &reply.result {
-        Ok(_) | Err(Refusal::BatchAborted) => None,
-        Err(refusal) => Some((place, ended.problem(refusal))),
-    });
-    problem(&aborted_batch(failures))
-}
-
-fn outcomes(ended: &RefusalContext, created: &[bool], replies: &[Reply]) -> Response {
-    let outcomes = replies
-        .iter()
-        .zip(created)
-        .map(|(reply, &created)| BatchOutcome::explained(reply, created, |refusal| ended.problem(refusal)));
-    json(200, &LazyResult { outcomes })
+    let (marker, replies) = submitted.replies.split_at(usize::from(is_atomic));
+    let explain = |place: usize, refusal: &Refusal| {
+        Problem::explained(refusal, submitted.explanation(marker.len() + place))
+    };
+    match marker.first().map(|marker| &marker.result) {
+        None | Some(Ok(_)) => {
+            let outcomes = replies.iter().zip(created).enumerate().map(|(place, (reply, &created))| {
+                BatchOutcome::explained(reply, created, |refusal| explain(place, refusal))
+            });
+            json(200, &LazyResult { outcomes })
+        }
+        Some(Err(Refusal::KeyReused)) => problem(&Problem::from(&Refusal::KeyReused)),
+        Some(Err(_)) => {
+            let failures = replies.iter().enumerate().filter_map(|(place, reply)| match &reply.result {
+                Ok(_) | Err(Refusal::BatchAborted) => None,
+                Err(refusal) => Some((place, explain(place, refusal))),
+            });
+            problem(&aborted_batch(failures))
+        }
+    }
 }
 
 /// A [`holdfast_api::BatchResult`] that has only one outcome in memory at a time.

@@ -1,12 +1,11 @@
 //! Handlers for `/catalog`: the names, barcodes and components of items.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, RawPathParams, State};
 use axum::http::Uri;
-use axum::http::header::CONTENT_LENGTH;
-use holdfast_api::routes::{CatalogRoute, CategoryRoute, MergePreviewRoute};
+use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{
-    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, CatalogPatch, CategoryList, ErrorCode,
-    MAX_NAMED_ITEMS, NewScaleLabels, Problem, ScaleLabels,
+    CatalogItem, CatalogPage, CategoryList, ErrorCode, MAX_NAMED_ITEMS, NewScaleLabels, Problem, ScaleLabels,
+    writes,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -15,6 +14,7 @@ use holdfast_model::{
     CatalogFilter, CatalogRefusal, Code, FrozenCatalog, Inventory, ItemId, ItemName, MAX_METADATA_ENTRIES,
     Reference, Refusal, StoreId,
 };
+use holdfast_replica::Submitted;
 use tokio::time::timeout;
 
 use crate::auth::Principal;
@@ -22,8 +22,9 @@ use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::paging::{await_scan_turn, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, parse_query_with_lists, search_text};
+use crate::http::reply::{marked_if_replayed, outcome};
 use crate::http::search::ItemSearch;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, execute, keyed, path_ids};
 
 const LIST_PARAMETERS: &[&str] = &[
     "code",
@@ -46,20 +47,22 @@ const LIST_PARAMETERS: &[&str] = &[
 /// The items whose stock is summed under one lock. Each reads a row in every store.
 const SUMS_PER_TURN: usize = 10;
 
-/// The routes that search, read, put, patch and delete catalog entries.
+/// The routes that read the catalog, and the writes that need a handler of their own.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         CatalogRoute::List => endpoint(list),
         CatalogRoute::Get => endpoint(entry),
-        CatalogRoute::Put => endpoint(put),
-        CatalogRoute::Patch => endpoint(patch),
-        CatalogRoute::Merge => endpoint(super::merge::merge),
-        CatalogRoute::Delete => endpoint(delete),
         CatalogRoute::ScaleLabels => endpoint(scale_labels),
-        CatalogRoute::SetScaleLabels => endpoint(set_scale_labels),
+        CatalogRoute::Categories => endpoint(categories),
+        CatalogRoute::OffSale => endpoint(super::off_sale::off_sale),
+        CatalogRoute::MergePreview => endpoint(super::merge::preview),
+        CatalogRoute::Orders => endpoint(super::ledger::item_orders),
+        CatalogRoute::Launch => endpoint(super::off_sale::launch),
     })
-    .merge(Routes::of(|MergePreviewRoute::Get| endpoint(super::merge::preview)))
-    .merge(Routes::of(|_: CategoryRoute| endpoint(categories)))
+    .with(writes::PUT_CATALOG_ITEM.access(), endpoint(put))
+    .with(writes::DELETE_CATALOG_ITEM.access(), endpoint(delete))
+    .with(writes::MERGE_ITEM.access(), endpoint(super::merge::merge))
+    .with(writes::SET_SCALE_LABELS.access(), endpoint(set_scale_labels))
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -234,38 +237,26 @@ async fn entry(
     Ok(json(200, &body))
 }
 
-async fn put(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item = id(&item)?;
+async fn put(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
+    let item = path_ids(&path)?;
     // Other routes read no body as `{}`, which here would erase the entry.
-    if buffered.body.trim_ascii().is_empty() {
-        return Err(malformed(
-            "the body is missing; send {} for an entry without a name, codes or components",
-        )
-        .into());
+    if request.body.trim_ascii().is_empty() {
+        let detail = "the body is missing; send {} for an entry without a name, codes or components";
+        return Err(malformed(detail).into());
     }
-    let body: CatalogEntry = buffered.json()?;
-    let request = keyed(body.into_command(item), "catalog", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
+    let submission = request.submission(&writes::PUT_CATALOG_ITEM, item, request.json()?)?;
+    Ok(execute(&app, &request, submission, |submitted| outcome(&app, &submitted, false)).await)
 }
 
-async fn patch(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item = id(&item)?;
-    let body: CatalogPatch = buffered.json()?;
-    let request = keyed(body.into_command(item), "catalog", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
-async fn delete(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item = id(&item)?;
-    let mut body: CatalogDeletion = buffered.json()?;
-    let params = parse_query(&buffered.parts.uri, &["correction", "ifVersion"])?;
+/// The members of the body may be in the query instead.
+async fn delete(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
+    let write = &writes::DELETE_CATALOG_ITEM;
+    let (item, mut body) = request.decode(write, path_ids(&path))?;
+    let params = parse_query(&request.parts.uri, &["correction", "ifVersion"])?;
     body.correction |= params.boolean("correction")?;
     body.if_version = params.number("ifVersion")?.or(body.if_version);
-    let request = keyed(body.into_command(item), "catalog/delete", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
+    let submission = keyed(body.into_command(item), write.route.label, &request.parts)?;
+    Ok(execute(&app, &request, submission, |submitted| outcome(&app, &submitted, false)).await)
 }
 
 async fn scale_labels(State(app): State<App>, uri: Uri) -> HandlerResult {
@@ -273,15 +264,13 @@ async fn scale_labels(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &ScaleLabels::from(app.replica().read(|inventory| inventory.scale_labels().to_vec()))))
 }
 
-async fn set_scale_labels(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewScaleLabels = buffered.json()?;
-    let request = keyed(body.clone().into_command(), "scale-labels", &buffered.parts)?;
-    let mut response = execute(&app, &buffered, request, false).await;
-    // The command's outcome does not repeat the rules.
-    if response.status().is_success() {
-        response.headers_mut().remove(CONTENT_LENGTH);
-        *response.body_mut() = json(200, &ScaleLabels::from(body.rules)).into_body();
-    }
-    Ok(response)
+async fn set_scale_labels(State(app): State<App>, request: BufferedRequest) -> HandlerResult {
+    let body: NewScaleLabels = request.json()?;
+    let submission = request.submission(&writes::SET_SCALE_LABELS, (), body.clone())?;
+    let respond = |submitted: Submitted| match &submitted.replies[0] {
+        // The command's outcome does not repeat the rules.
+        reply if reply.result.is_ok() => marked_if_replayed(json(200, &ScaleLabels::from(body.rules)), reply),
+        _ => outcome(&app, &submitted, false),
+    };
+    Ok(execute(&app, &request, submission, respond).await)
 }

@@ -8,15 +8,15 @@ use axum::extract::Request;
 use axum::http::header::Entry;
 use axum::http::{HeaderName, HeaderValue, Method};
 use axum::response::{IntoResponse, Response};
-use holdfast_api::{CALLS_PATH, ErrorCode, Problem, access, header};
+use holdfast_api::{CALLS_PATH, ErrorCode, Problem, access, header, writes};
 use holdfast_http::response::problem;
 use holdfast_http::{as_problem, gzip};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_trace::{Span, SpanKind};
 use tower::ServiceExt;
 
-use super::inventory;
 use crate::http::App;
+use crate::http::write::serve;
 
 /// A request extension that carries the router with which the write requests embedded in a combined request are dispatched.
 #[derive(Clone)]
@@ -37,7 +37,7 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
         .and_then(|()| check_epoch(&app, &request))
     {
         Ok(()) => match reserved_row(&request) {
-            Some(row) => inventory::reserve_row(&app, Ok(row), request).await.into_response(),
+            Some(row) => serve(&app, &writes::RESERVE, Ok(row), request).await.into_response(),
             None => {
                 let wants_gzip = request.method() == Method::GET && gzip::is_accepted(request.headers());
                 let Ok(response) = router.oneshot(request).await;
@@ -113,7 +113,7 @@ fn span(app: &App, request: &mut Request) -> Span {
     if !app.tracer().is_on() {
         return Span::default();
     }
-    let (route, _) = access::find(access::NODE, request.method().as_str(), request.uri().path());
+    let (route, _) = access::find(&access::NODE, request.method().as_str(), request.uri().path());
     let name = format!("{} {}", request.method(), route.path);
     let mut span = app.tracer().within(request.headers(), SpanKind::Server, name);
     if let Some(own) = span.traceparent() {

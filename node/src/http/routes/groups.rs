@@ -1,30 +1,27 @@
 //! Handlers for `/groups`: the ordered lists of stores that availability reads and sourced lines refer to.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::routes::GroupRoute;
-use holdfast_api::{Group, GroupPage, GroupStores, Problem};
+use holdfast_api::{Group, GroupPage, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, GroupId, GroupView, Refusal};
+use holdfast_model::{GroupId, GroupView, Refusal};
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// A page ends early once its groups have this many stores, because copying them blocks `apply`.
 const MAX_PAGE_STORES: usize = 100_000;
 
-/// The routes that list, read, set and delete groups.
+/// The routes that list and read groups.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         GroupRoute::List => endpoint(list),
         GroupRoute::Get => endpoint(group),
-        GroupRoute::Set => endpoint(set),
-        GroupRoute::Delete => endpoint(delete),
     })
 }
 
@@ -62,20 +59,4 @@ async fn group(
     let view = found.ok_or_else(|| Problem::from(&Refusal::UnknownGroup { group }))?;
     principal.may_see_stores(&view.stores)?;
     Ok(json(200, &Group::from(view)))
-}
-
-async fn set(State(app): State<App>, Path(group): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let group = id(&group)?;
-    let body: GroupStores = buffered.json()?;
-    let request = keyed(body.into_command(group), "groups", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
-async fn delete(State(app): State<App>, Path(group): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let group = id(&group)?;
-    let command = Command::DeleteGroup { group }.if_record_version(buffered.deletion_version()?);
-    let request = keyed(command, "groups/delete", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }

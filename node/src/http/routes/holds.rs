@@ -1,26 +1,20 @@
 //! Handlers for `/holds`. A hold is a stock reservation with any number of lines, each for one item in one store.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::routes::HoldRoute;
-use holdfast_api::{
-    ErrorCode, Extend, Hold, HoldConfirmation, HoldList, NewHoldLines, NewSourcedHold, Problem, ReleaseHold,
-    hold_kind_name, status_name,
-};
+use holdfast_api::{ErrorCode, Hold, HoldList, Problem, hold_kind_name, status_name};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    ClusterTime, Command, HoldCursor, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, ItemId, Owner,
-    StoreId,
+    ClusterTime, HoldCursor, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, ItemId, Owner, StoreId,
 };
-use serde::de::DeserializeOwned;
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{count_holds, page_response, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The values of `status` in `GET /holds`, each with the model's status and whether it selects written-off blocks. The model counts
 /// such a block as confirmed.
@@ -34,24 +28,12 @@ const STATUSES: [(&str, (HoldStatus, bool)); 5] = [
 
 const KINDS: [HoldKind; 3] = [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block];
 
-/// The routes that create, list, read, confirm, release, extend and change holds.
+/// The routes that list and read holds.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        HoldRoute::Create => endpoint(new_hold),
         HoldRoute::List => endpoint(list),
         HoldRoute::Get => endpoint(hold),
-        HoldRoute::Confirm => endpoint(confirm),
-        HoldRoute::Release => endpoint(release),
-        HoldRoute::Extend => endpoint(extend),
-        HoldRoute::ReplaceLines => endpoint(replace_lines),
     })
-}
-
-async fn new_hold(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewSourcedHold = buffered.json()?;
-    let request = keyed(body.into_command().map_err(malformed)?, "holds", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, true).await)
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -132,38 +114,4 @@ async fn hold(
         found.ok_or_else(|| Problem::new(ErrorCode::UnknownHold, format!("there is no hold {hold}")))?;
     principal.may_see_hold(&found)?;
     Ok(json(200, &body_for(&principal, found, now)))
-}
-
-/// Builds a command from the request body and the hold in the path, and executes it.
-pub async fn on_hold<B: DeserializeOwned>(
-    app: &App,
-    hold: &str,
-    request: Request,
-    route: &str,
-    command: impl FnOnce(B, HoldId) -> Result<Command, String>,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let hold = id(hold)?;
-    let command = command(buffered.json()?, hold).map_err(malformed)?;
-    let request = keyed(command, route, &buffered.parts)?;
-    Ok(execute(app, &buffered, request, false).await)
-}
-
-async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: HoldConfirmation, hold| Ok(body.into_command(hold));
-    on_hold(&app, &hold, request, "holds/confirm", command).await
-}
-
-async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ReleaseHold, hold| Ok(body.into_command(hold));
-    on_hold(&app, &hold, request, "holds/release", command).await
-}
-
-async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Extend, hold| Ok(body.into_command(hold));
-    on_hold(&app, &hold, request, "holds/extend", command).await
-}
-
-async fn replace_lines(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    on_hold(&app, &hold, request, "holds/lines", NewHoldLines::into_command).await
 }

@@ -1,18 +1,15 @@
-//! Handlers for stock rows: reading, creating, adjusting, counting, sales, receipts and single-line holds.
+//! Handlers that read stock rows, and that confirm or release a hold through its row.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, RawPathParams, State};
 use axum::http::Uri;
-use holdfast_api::routes::{RowHoldRoute, StockRoute};
-use holdfast_api::{
-    Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, NewSale,
-    OrderPage, OrdersAtRisk, Problem, Release, Retire, Row, RowPage, RowPolicy, StockedStorePage,
-};
+use holdfast_api::routes::StockRoute;
+use holdfast_api::{ErrorCode, OrderPage, OrdersAtRisk, Problem, Row, RowPage, StockedStorePage, writes};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, OrderQuery, OrderSelection, Quantity,
-    Refusal, RowFilter, RowKey, RowView, Seq, StoreId,
+    HoldId, HoldLineView, HoldView, Inventory, ItemId, OrderQuery, OrderSelection, Quantity, Refusal,
+    RowFilter, RowKey, RowView, Seq, StoreId,
 };
 
 use serde::Serialize;
@@ -24,36 +21,25 @@ use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::paging::{await_scan_turn, count_all, page_response, read_page};
 use crate::http::read_path::{await_consistency, parse_query, read_history, search_text};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::reply::outcome;
+use crate::http::write::idempotency::Submission;
+use crate::http::write::{BufferedRequest, execute, path_ids};
 
 /// The rows that one page of stores counts, which takes well under a second.
 const MAX_COUNTED_ROWS: u64 = 1_000_000;
 
-/// The routes for stock rows and for holds on a single row.
+/// The routes that read stock rows, and that end a hold on a single row.
 pub fn routes() -> Routes<App> {
-    let stock = Routes::of(|route| match route {
+    Routes::of(|route| match route {
         StockRoute::Get => endpoint(row),
         StockRoute::ListByStore => endpoint(store_rows),
         StockRoute::ListByItem => endpoint(item_rows),
         StockRoute::ListOversold => endpoint(oversold_rows),
         StockRoute::ListStores => endpoint(stocked_stores),
-        StockRoute::Create => endpoint(new_sku),
-        StockRoute::Remove => endpoint(remove),
-        StockRoute::Adjust => endpoint(adjust),
-        StockRoute::Count => endpoint(count),
-        StockRoute::Sale => endpoint(sale),
-        StockRoute::Receive => endpoint(receive),
-        StockRoute::SetPolicy => endpoint(policy),
-        StockRoute::Retire => endpoint(retire),
-        StockRoute::Reactivate => endpoint(reactivate),
         StockRoute::OrdersAtRisk => endpoint(orders_at_risk),
-    });
-    let holds = Routes::of(|route| match route {
-        RowHoldRoute::Reserve => endpoint(reserve),
-        RowHoldRoute::Confirm => endpoint(confirm),
-        RowHoldRoute::Release => endpoint(release),
-    });
-    stock.merge(holds)
+    })
+    .with(writes::CONFIRM.access(), endpoint(confirm))
+    .with(writes::RELEASE.access(), endpoint(release))
 }
 
 type RowPath = Path<(String, String)>;
@@ -67,13 +53,6 @@ pub fn names(Path((store, item)): &RowPath) -> Result<(StoreId, ItemId), Problem
 pub fn unknown_item(store: &StoreId, item: &ItemId) -> Problem {
     Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}"))
         .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
-}
-
-async fn new_sku(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewRow = buffered.json()?;
-    let request = keyed(body.into_command(), "newSKU", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, true).await)
 }
 
 async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
@@ -214,66 +193,31 @@ async fn orders_at_risk(
     .await
 }
 
-/// Builds a command from the request body and the row in the path, and executes it.
-async fn on_row<B: DeserializeOwned>(
+async fn confirm(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
+    end_hold(&app, &writes::CONFIRM, &path, &request, |body| (body.hold_id, body.qty)).await
+}
+
+async fn release(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
+    end_hold(&app, &writes::RELEASE, &path, &request, |body| (body.hold_id, body.qty)).await
+}
+
+/// Confirms or releases a hold's units on the stock row that the URL path names. Without a quantity, the command ends the whole hold,
+/// which must affect no other row.
+async fn end_hold<B: DeserializeOwned>(
     app: &App,
-    names: Result<(StoreId, ItemId), Problem>,
-    request: Request,
-    route: &str,
-    created: bool,
-    command: impl FnOnce(B, StoreId, ItemId) -> Result<Command, Problem>,
+    write: &writes::Write<(StoreId, ItemId), B, holdfast_api::Hold>,
+    path: &RawPathParams,
+    request: &BufferedRequest,
+    part: fn(&B) -> (HoldId, Option<Quantity>),
 ) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let (store, item) = names?;
-    let request = keyed(command(buffered.json()?, store, item)?, route, &buffered.parts)?;
-    Ok(execute(app, &buffered, request, created).await)
-}
-
-async fn reserve(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    reserve_row(&app, names(&path), request).await
-}
-
-/// Handles a reservation on one row. `dispatch` also calls it directly, bypassing the router.
-pub async fn reserve_row(
-    app: &App,
-    row: Result<(StoreId, ItemId), Problem>,
-    request: Request,
-) -> HandlerResult {
-    let command = |body: LineReservation, store, item| body.into_command(store, item).map_err(malformed);
-    on_row(app, row, request, "reserve", true, command).await
-}
-
-async fn confirm(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let part = |body: &LineConfirmation| (body.hold_id, body.qty);
-    on_part(&app, &path, request, "confirm", part, LineConfirmation::into_command).await
-}
-
-async fn release(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let part = |body: &Release| (body.hold_id, body.qty);
-    on_part(&app, &path, request, "release", part, Release::into_command).await
-}
-
-/// Builds and executes a command that confirms or releases a hold's units on the stock row that the URL path names. Without a
-/// quantity, the command ends the whole hold, which must affect no other row.
-async fn on_part<B: DeserializeOwned>(
-    app: &App,
-    path: &RowPath,
-    request: Request,
-    route: &str,
-    part: impl FnOnce(&B) -> (HoldId, Option<Quantity>),
-    command: impl FnOnce(B, StoreId, ItemId) -> Command,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let (store, item) = names(path)?;
-    let body: B = buffered.json()?;
+    let ((store, item), body) = request.decode(write, path_ids(path))?;
     let (hold, qty) = part(&body);
     if qty.is_none() {
         check_whole_hold(app, hold, &store, &item).await?;
     }
     let only_row = qty.is_none().then(|| RowKey { store: store.clone(), item: item.clone() });
-    let mut request = keyed(command(body, store, item), route, &buffered.parts)?;
-    request.only_row = only_row;
-    Ok(execute(app, &buffered, request, false).await)
+    let submission = Submission { only_row, ..request.submission(write, (store, item), body)? };
+    Ok(execute(app, request, submission, |submitted| outcome(app, &submitted, false)).await)
 }
 
 /// Fails if ending a whole hold would affect other rows. The hold's lines can be replaced after this check, so `apply` repeats it.
@@ -307,45 +251,4 @@ fn check_only_row(view: &HoldView, store: &StoreId, item: &ItemId) -> Result<(),
         return Err(Problem::from(&Refusal::HoldOnOtherRows { hold }));
     }
     Ok(())
-}
-
-async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command =
-        |body: Adjustment, store, item| Ok(body.checked().map_err(malformed)?.into_command(store, item));
-    on_row(&app, names(&path), request, "adjust", false, command).await
-}
-
-async fn count(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: NewCount, store, item| body.into_command(store, item).map_err(malformed);
-    on_row(&app, names(&path), request, "count", false, command).await
-}
-
-async fn sale(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: NewSale, store, item| body.into_command(store, item).map_err(malformed);
-    on_row(&app, names(&path), request, "sale", false, command).await
-}
-
-async fn receive(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: NewReceipt, store, item| body.into_command(store, item).map_err(malformed);
-    on_row(&app, names(&path), request, "receive", false, command).await
-}
-
-async fn policy(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: RowPolicy, store, item| Ok(body.into_command(store, item));
-    on_row(&app, names(&path), request, "policy", false, command).await
-}
-
-async fn retire(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |_: Retire, store, item| Ok(Command::RetireSku { store, item, remove: false });
-    on_row(&app, names(&path), request, "retire", false, command).await
-}
-
-async fn reactivate(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |_: Retire, store, item| Ok(Command::ReactivateSku { store, item });
-    on_row(&app, names(&path), request, "reactivate", false, command).await
-}
-
-async fn remove(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |_: Retire, store, item| Ok(Command::RetireSku { store, item, remove: true });
-    on_row(&app, names(&path), request, "remove", false, command).await
 }

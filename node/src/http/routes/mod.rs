@@ -1,9 +1,9 @@
-//! The route handlers, one file per family of routes, and the HTTP service that `run` serves.
+//! The route handlers, one file per family of routes, and the HTTP service that `run` serves. A write route has a handler here only if
+//! it needs more than its declaration in `holdfast_api::writes`.
 
 mod access;
 mod availability;
 mod batch;
-mod blocks;
 mod calls;
 mod catalog;
 mod dispatch;
@@ -26,14 +26,16 @@ mod transfers;
 use std::convert::Infallible;
 
 use axum::Router;
-use axum::extract::Request;
+use axum::extract::{RawPathParams, Request, State};
 use axum::response::Response;
-use holdfast_http::{Routes, with_fallbacks};
+use holdfast_api::writes::{self, Body, PathIds, Visitor, Write};
+use holdfast_http::{Routes, endpoint, with_fallbacks};
 use tower::Service;
 
 use self::dispatch::dispatch;
 use crate::dashboard;
 use crate::http::App;
+use crate::http::write::{path_ids, serve};
 
 /// Builds the node's HTTP service. The shared steps wrap the whole router instead of being router layers, because a layer costs a
 /// clone of the route and two allocations per request.
@@ -46,14 +48,12 @@ pub fn app(
 }
 
 fn all() -> Routes<App> {
-    inventory::routes()
+    let routes = inventory::routes()
         .merge(holds::routes())
-        .merge(blocks::routes())
         .merge(availability::routes())
         .merge(groups::routes())
         .merge(catalog::routes())
         .merge(stores::routes())
-        .merge(off_sale::routes())
         .merge(transfers::routes())
         .merge(stocktakes::routes())
         .merge(orders::routes())
@@ -64,7 +64,22 @@ fn all() -> Routes<App> {
         .merge(operations::routes())
         .merge(dashboard::routes())
         .merge(access::routes())
-        .merge(openapi::routes())
+        .merge(openapi::routes());
+    let mut mounted = WithWrites(routes);
+    writes::all(&mut mounted);
+    mounted.0
+}
+
+/// Gives the generic handler to each write route that has none of its own.
+struct WithWrites(Routes<App>);
+
+impl Visitor for WithWrites {
+    fn visit<I: PathIds, B: Body, R: Body>(&mut self, write: &'static Write<I, B, R>) {
+        let handler = move |State(app): State<App>, path: RawPathParams, request: Request| async move {
+            serve(&app, write, path_ids(&path), request).await
+        };
+        self.0.add_write(&write.route, endpoint(handler));
+    }
 }
 
 fn router() -> Router<App> {

@@ -1,110 +1,21 @@
-//! Handlers for what takes goods off sale: stop-sales, launches, and the records of stores.
+//! Handlers that show what is off sale: stop-sales, launches, and the records of stores.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::Uri;
-use holdfast_api::routes::{LaunchRoute, StopSaleRoute, StoreRecordRoute};
-use holdfast_api::{
-    CatalogItem, LaunchStatus, NewLaunch, NewStopSale, OffSale, Problem, StoreChange, StoreDirectory,
-    StoreEntry, StoreOrder, StoreOrderPage, StoreStatus,
-};
+use holdfast_api::{LaunchStatus, OffSale, Problem, StoreDirectory, StoreEntry, StoreOrder, StoreOrderPage};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed, problem};
-use holdfast_http::{Routes, endpoint};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_model::{
-    Action, CatalogRefusal, Command, Inventory, ItemId, OrderQuery, OrderSelection, Owner, Refusal,
-    RerouteSearches, StoreId, TradingState,
+    CatalogRefusal, ItemId, OrderQuery, OrderSelection, Owner, Refusal, RerouteSearches, StoreId,
+    TradingState,
 };
-use serde::Serialize;
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{await_scan_turn, page_response, read_page};
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute_all, keyed};
-use crate::report::entry_or_blank;
 
-pub fn routes() -> Routes<App> {
-    let stop_sales = Routes::of(|route| match route {
-        StopSaleRoute::Stop => endpoint(stop_sale),
-        StopSaleRoute::Resume => endpoint(resume_sale),
-        StopSaleRoute::Orders => endpoint(super::ledger::item_orders),
-        _ => endpoint(off_sale),
-    });
-    let launches = Routes::of(|route| match route {
-        LaunchRoute::Set => endpoint(set_launch),
-        LaunchRoute::End => endpoint(end_launch),
-        _ => endpoint(launch),
-    });
-    stop_sales.merge(launches).merge(Routes::of(|route| match route {
-        StoreRecordRoute::Put => endpoint(put_store),
-        StoreRecordRoute::Delete => endpoint(delete_store),
-        StoreRecordRoute::OpenOrders => endpoint(open_orders),
-        _ => endpoint(directory),
-    }))
-}
-
-/// Executes a command whose outcome does not repeat its record, and responds with what `read` finds afterwards.
-async fn execute_and_read<T: Serialize>(
-    app: &App,
-    buffered: &BufferedRequest,
-    (command, route): (Command, &str),
-    read: impl FnOnce(&Inventory) -> T,
-) -> HandlerResult {
-    let submission = keyed(command, route, &buffered.parts)?;
-    let response =
-        execute_all(app, buffered, submission, |submitted, ended| match &submitted.replies[0].result {
-            Ok(_) => crate::http::reply::marked_if_replayed(
-                json(200, &app.replica().read(read)),
-                &submitted.replies[0],
-            ),
-            Err(refusal) => problem(&ended.problem(refusal)),
-        });
-    Ok(response.await)
-}
-
-async fn stop_sale(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item: ItemId = id(&item)?;
-    let command = buffered.json::<NewStopSale>()?.into_command(item.clone());
-    execute_and_read(&app, &buffered, (command, "catalog/stop-sale"), |it| {
-        CatalogItem::from(&entry_or_blank(it, &item))
-    })
-    .await
-}
-
-async fn resume_sale(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item: ItemId = id(&item)?;
-    let command = Command::from(Action::SetStopSale { item: item.clone(), reason: None })
-        .if_record_version(buffered.deletion_version()?);
-    execute_and_read(&app, &buffered, (command, "catalog/resume-sale"), |it| {
-        CatalogItem::from(&entry_or_blank(it, &item))
-    })
-    .await
-}
-
-async fn set_launch(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item: ItemId = id(&item)?;
-    let command = buffered.json::<NewLaunch>()?.into_command(item.clone());
-    execute_and_read(&app, &buffered, (command, "catalog/launch"), |it| {
-        CatalogItem::from(&entry_or_blank(it, &item))
-    })
-    .await
-}
-
-async fn end_launch(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let item: ItemId = id(&item)?;
-    let command = Command::from(Action::EndLaunch { item: item.clone() })
-        .if_record_version(buffered.deletion_version()?);
-    execute_and_read(&app, &buffered, (command, "catalog/end-launch"), |it| {
-        CatalogItem::from(&entry_or_blank(it, &item))
-    })
-    .await
-}
-
-async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+pub async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
     let item: ItemId = id(&item)?;
     let params = parse_query(&uri, &["owner"])?;
     let owner = params.id::<Owner>("owner")?;
@@ -117,32 +28,13 @@ async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> H
     Ok(json(200, &status))
 }
 
-async fn off_sale(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+pub async fn off_sale(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     await_consistency(&app, &parse_query(&uri, &[])?).await?;
     let lists = app.replica().read(|inventory| OffSale::read(inventory, principal.stores()));
     page_response(&app, lists.item_ids.len() + lists.stores.len() + lists.upcoming.len(), || lists).await
 }
 
-async fn put_store(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let store: StoreId = id(&store)?;
-    let command = buffered.json::<StoreChange>()?.into_command(store.clone()).map_err(malformed)?;
-    execute_and_read(&app, &buffered, (command, "stores"), |inventory| StoreStatus::read(inventory, &store))
-        .await
-}
-
-async fn delete_store(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let store: StoreId = id(&store)?;
-    let command = Command::from(Action::DeleteStore { store: store.clone() })
-        .if_record_version(buffered.deletion_version()?);
-    execute_and_read(&app, &buffered, (command, "stores/delete"), |inventory| {
-        StoreStatus::read(inventory, &store)
-    })
-    .await
-}
-
-async fn directory(State(app): State<App>, uri: Uri) -> HandlerResult {
+pub async fn directory(State(app): State<App>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["after", "limit"])?;
     let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
@@ -155,7 +47,7 @@ async fn directory(State(app): State<App>, uri: Uri) -> HandlerResult {
     page_response(&app, page.stores.len(), || page).await
 }
 
-async fn open_orders(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
+pub async fn open_orders(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
     let store: StoreId = id(&store)?;
     let params = parse_query(&uri, &["after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);

@@ -38,7 +38,7 @@ mod tests {
     #[test]
     fn every_route_has_an_access_rule() {
         let served = routes::all().mounted();
-        let table = holdfast_api::access::NODE;
+        let table = &holdfast_api::access::NODE;
         let listed = table.iter().map(|access| (access.method.to_owned(), access.path.to_owned()));
         assert_eq!(listed.collect::<std::collections::BTreeSet<_>>(), served);
     }

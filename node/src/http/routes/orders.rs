@@ -1,23 +1,18 @@
-//! Handlers for `/orders`: placing, finding, changing, paying, committing, picking, fulfilling, cancelling, refunding and returning.
+//! Handlers that list and read orders.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::routes::{OrderRoute, RefundRoute};
-use holdfast_api::{
-    CancelOrder, ChargebackReversal, CommitOrder, ErrorCode, ExtendOrder, NewChargeback, NewFulfillment,
-    NewOrder, NewOrderLines, NewRefund, NewReturn, Order, OrderPage, OrderPicks, Problem, RefundDismissal,
-    RefundRelease, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
-};
+use holdfast_api::routes::OrderRoute;
+use holdfast_api::{ErrorCode, Order, OrderPage, Problem, order_selections, time};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    ClusterTime, Command, ItemId, OrderId, OrderQuery, OrderSelection, OrderView, Owner, PaymentId,
-    Reference, RerouteSearches, StoreId,
+    ClusterTime, ItemId, OrderId, OrderQuery, OrderSelection, OrderView, Owner, PaymentId, Reference,
+    RerouteSearches, StoreId,
 };
 use parking_lot::Mutex;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 use super::holds::refresh_expiry;
 use crate::auth::Principal;
@@ -26,39 +21,13 @@ use crate::http::App;
 use crate::http::paging::{Page, cached_response, collect_page, page_response, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::search::{Search, search_orders};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes that take an order from checkout to fulfillment and return.
+/// The routes that list and read orders.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        OrderRoute::Place => endpoint(place),
         OrderRoute::List => endpoint(list),
         OrderRoute::Get => endpoint(order),
-        OrderRoute::ReplaceLines => endpoint(replace_lines),
-        OrderRoute::Pay => endpoint(pay),
-        OrderRoute::Cancel => endpoint(cancel),
-        OrderRoute::Refund => endpoint(refund),
-        OrderRoute::Extend => endpoint(extend),
-        OrderRoute::Fulfil => endpoint(fulfil),
-        OrderRoute::Return => endpoint(take_back),
-        OrderRoute::Pick => endpoint(pick),
-        OrderRoute::Commit => endpoint(commit),
-        OrderRoute::Reroute => endpoint(reroute),
-        OrderRoute::RequestRefund => endpoint(request_refund),
-        OrderRoute::Chargeback => endpoint(record_chargeback),
     })
-    .merge(Routes::of(|route| match route {
-        RefundRoute::Release => endpoint(release_refund),
-        RefundRoute::Dismiss => endpoint(dismiss_refund),
-        RefundRoute::ReverseChargeback => endpoint(reverse_chargeback),
-    }))
-}
-
-async fn place(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewOrder = buffered.json()?;
-    let request = keyed(body.into_command().map_err(malformed)?, "orders", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, true).await)
 }
 
 async fn list(State(app): State<App>, principal: Principal, request: Request) -> HandlerResult {
@@ -220,107 +189,6 @@ pub(super) fn body_for(principal: &Principal, mut order: OrderView, now: Cluster
     let mut body = Order::from(&order);
     body.payment_due = is_payment_due;
     body
-}
-
-async fn on_order<B: DeserializeOwned>(
-    app: &App,
-    order: &str,
-    request: Request,
-    route: &str,
-    command: impl FnOnce(B, OrderId) -> Result<Command, String>,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let order = id(order)?;
-    let command = command(buffered.json()?, order).map_err(malformed)?;
-    let request = keyed(command, route, &buffered.parts)?;
-    Ok(execute(app, &buffered, request, false).await)
-}
-
-async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/lines", NewOrderLines::into_command).await
-}
-
-async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/payment", ReportPayment::into_command).await
-}
-
-async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/cancel", CancelOrder::into_command).await
-}
-
-async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/refund", ReportRefund::into_command).await
-}
-
-async fn request_refund(
-    State(app): State<App>,
-    Path(order): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    on_order(&app, &order, request, "orders/refunds", NewRefund::into_command).await
-}
-
-async fn record_chargeback(
-    State(app): State<App>,
-    Path(order): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    let command = |body: NewChargeback, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/chargebacks", command).await
-}
-
-async fn reverse_chargeback(
-    State(app): State<App>,
-    Path(order): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    let command = |body: ChargebackReversal, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/chargebacks/reverse", command).await
-}
-
-async fn release_refund(
-    State(app): State<App>,
-    Path(order): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    on_order(&app, &order, request, "orders/held-refunds/release", RefundRelease::into_command).await
-}
-
-async fn dismiss_refund(
-    State(app): State<App>,
-    Path(order): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    on_order(&app, &order, request, "orders/held-refunds/dismiss", RefundDismissal::into_command).await
-}
-
-async fn extend(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ExtendOrder, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/extend", command).await
-}
-
-async fn fulfil(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: NewFulfillment, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/fulfillments", command).await
-}
-
-async fn take_back(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: NewReturn, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/returns", command).await
-}
-
-async fn pick(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/picks", OrderPicks::into_command).await
-}
-
-async fn commit(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: CommitOrder, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/commit", command).await
-}
-
-async fn reroute(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: RerouteOrder, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/reroute", command).await
 }
 
 /// The lines of an order and of its history.

@@ -5,25 +5,25 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    ALL_STORES, DeadLetter, DeadLetterGroups, DeadLetterPage, ErrorCode, MAX_GROUPED_LETTERS, NewDeadLetter,
-    NewFilteredSubscription, Problem, Retire, Subscription, SubscriptionPage, SubscriptionResult,
-    letter_status,
+    ALL_STORES, DeadLetter, DeadLetterGroups, DeadLetterPage, ErrorCode, MAX_GROUPED_LETTERS,
+    NewFilteredSubscription, Problem, Subscription, SubscriptionPage, SubscriptionResult, letter_status,
+    writes,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Code, Command, DeadLetterId, DeadLetterView, Direction, Inventory, ItemId, LetterAction,
-    LetterGroupQuery, LetterSummary, Outcome, Role, StoreId, SubscriptionAction, SubscriptionId,
-    SubscriptionView,
+    Code, DeadLetterId, DeadLetterView, Direction, Inventory, ItemId, LetterGroupQuery, LetterSummary,
+    Outcome, Role, StoreId, SubscriptionId, SubscriptionView,
 };
+use holdfast_replica::Submitted;
 
 use crate::auth::{Principal, Service};
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::{marked_if_replayed, of_reply_with};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
+use crate::http::reply::{marked_if_replayed, outcome};
+use crate::http::write::{BufferedRequest, execute, serve};
 
 /// This much of a dead letter's body costs about as much to encode as a line of another list.
 const LINE_BYTES: usize = 128;
@@ -31,47 +31,30 @@ const LINE_BYTES: usize = 128;
 /// The routes that manage webhook subscriptions and dead letters.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        RegistryRoute::Subscribe => endpoint(subscribe),
         RegistryRoute::ListSubscriptions => endpoint(subscriptions),
         RegistryRoute::GetSubscription => endpoint(subscription),
-        RegistryRoute::Unsubscribe => endpoint(unsubscribe),
-        RegistryRoute::KeepLetter => endpoint(keep_letter),
         RegistryRoute::ListLetters => endpoint(letters),
         RegistryRoute::GroupLetters => endpoint(letter_groups),
         RegistryRoute::GetLetter => endpoint(letter),
-        RegistryRoute::RemoveLetter => endpoint(remove_letter),
-        RegistryRoute::RequeueLetter => endpoint(requeue_letter),
     })
+    .with(writes::CREATE_SUBSCRIPTION.access(), endpoint(subscribe))
+    .with(writes::REMOVE_DEAD_LETTER.access(), endpoint(remove_letter))
 }
 
-/// Buffers a request, builds a command from it, and executes the command.
-async fn on_registry(
-    app: &App,
-    request: Request,
-    route: &str,
-    created: bool,
-    command: impl FnOnce(&BufferedRequest) -> Result<Command, Problem>,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let request = keyed(command(&buffered)?, route, &buffered.parts)?;
-    Ok(execute(app, &buffered, request, created).await)
-}
-
-async fn subscribe(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewFilteredSubscription = buffered.json()?;
+async fn subscribe(State(app): State<App>, request: BufferedRequest) -> HandlerResult {
+    let body: NewFilteredSubscription = request.json()?;
     let (store, order_events) = (body.store_id.clone(), body.order_events);
-    let submission = keyed(body.into_command().map_err(malformed)?, "subscriptions", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, submission, |submitted, ended| {
+    let submission = request.submission(&writes::CREATE_SUBSCRIPTION, (), body)?;
+    let respond = |submitted: Submitted| {
         let reply = &submitted.replies[0];
         let Ok(Outcome::Subscribed(subscription)) = reply.result else {
-            return of_reply_with(&app, reply, true, |refusal| ended.problem(refusal));
+            return outcome(&app, &submitted, true);
         };
         let warning = app.replica().read(|inventory| silence_warning(inventory, &store, order_events));
         let status = if reply.replayed { 200 } else { 201 };
         marked_if_replayed(json(status, &SubscriptionResult::new(subscription, warning)), reply)
-    });
-    Ok(response.await)
+    };
+    Ok(execute(&app, &request, submission, respond).await)
 }
 
 /// Explains why a subscription to `store` gets no records. It is accepted all the same, because the store may be created later.
@@ -92,14 +75,6 @@ fn silence_warning(inventory: &Inventory, store: &StoreId, order_events: bool) -
     } else {
         format!("there is no store {store}, so this subscription stays silent until that store is created")
     })
-}
-
-async fn unsubscribe(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
-    let command = |buffered: &BufferedRequest| {
-        let Retire {} = buffered.json()?;
-        Ok(Command::Subscription { subscription: id(&text)?, action: SubscriptionAction::Unsubscribe })
-    };
-    on_registry(&app, request, "subscriptions/delete", false, command).await
 }
 
 async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
@@ -149,37 +124,13 @@ fn wants_secrets(params: &Params) -> Result<bool, Problem> {
     }
 }
 
-async fn keep_letter(State(app): State<App>, request: Request) -> HandlerResult {
-    let command =
-        |buffered: &BufferedRequest| buffered.json::<NewDeadLetter>()?.into_command().map_err(malformed);
-    on_registry(&app, request, "dead-letters", true, command).await
-}
-
-async fn on_letter(
-    app: &App,
-    text: &str,
-    request: Request,
-    route: &str,
-    action: LetterAction,
-) -> HandlerResult {
-    let command = |buffered: &BufferedRequest| {
-        let Retire {} = buffered.json()?;
-        Ok(Command::DeadLetter { letter: id(text)?, action })
-    };
-    on_registry(app, request, route, false, command).await
-}
-
-async fn requeue_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
-    on_letter(&app, &text, request, "dead-letters/requeue", LetterAction::Requeue).await
-}
-
 async fn remove_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
     let store = text.parse().ok().and_then(|letter| {
         app.replica()
             .read(|inventory| inventory.dead_letter(letter))
             .map(|found| DeadLetter::from(&found).store_id)
     });
-    let response = on_letter(&app, &text, request, "dead-letters/delete", LetterAction::Remove).await?;
+    let response = serve(&app, &writes::REMOVE_DEAD_LETTER, id(&text), request).await?;
     if let Some(store) = store.filter(|_| response.status().is_success() && app.replica().leads()) {
         tracing::info!(letter = text, store, "a dead letter was deleted");
     }

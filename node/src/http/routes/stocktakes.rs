@@ -3,22 +3,21 @@
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, RawPathParams, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
-    CounterReport, LatePosting, LineFilter, NewPosting, NewStocktake, NewTally, Problem, Retire, Stocktake,
-    StocktakeLine, StocktakePage, StocktakeReport, StocktakeStatus,
+    LineFilter, NewStocktake, Problem, Stocktake, StocktakeLine, StocktakePage, StocktakeReport,
+    StocktakeStatus, writes,
 };
-use holdfast_http::body::json_array;
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    self as model, Command, CounterStatus, Inventory, ItemId, LineCursor, LineQuery, Refusal, RunId,
-    StocktakeAction, StocktakeId, StocktakeRefusal, StocktakeView, StoreId,
+    self as model, CounterStatus, Inventory, ItemId, LineCursor, LineQuery, Refusal, RunId, StocktakeId,
+    StocktakeRefusal, StocktakeView, StoreId,
 };
 use tokio::time::{Instant, sleep};
 
@@ -26,8 +25,8 @@ use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{await_scan_turn, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query};
-use crate::http::reply::of_reply;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed, read_in_turns};
+use crate::http::reply::outcome;
+use crate::http::write::{BufferedRequest, execute, path_ids, read_in_turns};
 
 /// The lines that are compared with the ledger at a time.
 const LINES_PER_READ: usize = 256;
@@ -38,26 +37,21 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// How often a request to post checks whether the posting has ended.
 const POSTING_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The routes that open, list, read, tally, post and cancel stocktakes.
+/// The routes that open, list, read and post stocktakes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        StocktakeRoute::Open => endpoint(open),
         StocktakeRoute::List => endpoint(list),
         StocktakeRoute::Get => endpoint(report),
-        StocktakeRoute::Tally => endpoint(tally),
-        StocktakeRoute::Post => endpoint(post),
-        StocktakeRoute::Cancel => endpoint(cancel),
-        StocktakeRoute::Counter => endpoint(report_counter),
-        StocktakeRoute::PostLate => endpoint(post_late),
     })
+    .with(writes::OPEN_STOCKTAKE.access(), endpoint(open))
+    .with(writes::POST_STOCKTAKE.access(), endpoint(post))
 }
 
-async fn open(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewStocktake = buffered.json()?;
+async fn open(State(app): State<App>, request: BufferedRequest) -> HandlerResult {
+    let body = request.json()?;
     check_category(&app, &body).await?;
-    let request = keyed(body.into_command().map_err(malformed)?, "stocktakes", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, true).await)
+    let submission = request.submission(&writes::OPEN_STOCKTAKE, (), body)?;
+    Ok(execute(&app, &request, submission, |submitted| outcome(&app, &submitted, true)).await)
 }
 
 /// Refuses a category that the store does not stock, which is more likely mistyped than empty. A retry is left to the state machine.
@@ -224,15 +218,6 @@ async fn complete(app: &App, queries: Vec<LineQuery>) -> Result<Vec<model::Stock
         .await
 }
 
-async fn tally(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let stocktake = id(&stocktake)?;
-    let tallies: Vec<NewTally> = json_array(&buffered.parts.headers, &buffered.body)?;
-    let command = NewTally::into_command(tallies, stocktake).map_err(malformed)?;
-    let request = keyed(command, "stocktakes/tallies", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
 /// Refuses to post while a counter may have unsent tallies. Only an open stocktake lists counters, so the retry of a posting passes.
 /// A caller who may not see the store is left to the write path, which refuses without naming anybody.
 async fn check_counters(app: &App, principal: &Principal, stocktake: StocktakeId) -> Result<(), Problem> {
@@ -262,21 +247,19 @@ async fn check_counters(app: &App, principal: &Principal, stocktake: StocktakeId
 async fn post(
     State(app): State<App>,
     principal: Principal,
-    Path(stocktake): Path<String>,
-    request: Request,
+    path: RawPathParams,
+    request: BufferedRequest,
 ) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let stocktake = id(&stocktake)?;
-    let body: NewPosting = buffered.json()?;
+    let (stocktake, body) = request.decode(&writes::POST_STOCKTAKE, path_ids(&path))?;
     if !body.force {
         check_counters(&app, &principal, stocktake).await?;
     }
-    let request = keyed(body.into_command(stocktake), "stocktakes/post", &buffered.parts)?;
-    let (started, deadline) = (Instant::now(), buffered.deadline(&app)?);
+    let submission = request.submission(&writes::POST_STOCKTAKE, stocktake, body)?;
+    let (started, deadline) = (Instant::now(), request.deadline(&app)?);
     let mut is_applied_here = false;
-    let response = execute_all(&app, &buffered, request, |submitted, ended| {
+    let response = execute(&app, &request, submission, |submitted| {
         is_applied_here = submitted.replies[0].result.is_ok();
-        of_reply(&app, &submitted.replies[0], ended, false)
+        outcome(&app, &submitted, false)
     });
     let response = response.await;
     // A leader to which the request was forwarded has waited already. Half of the time is left for the way back.
@@ -308,33 +291,4 @@ async fn once_posted(
         break;
     }
     response
-}
-
-async fn report_counter(
-    State(app): State<App>,
-    Path(stocktake): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let stocktake = id(&stocktake)?;
-    let body: CounterReport = buffered.json()?;
-    let request = keyed(body.into_command(stocktake), "stocktakes/counters", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
-async fn post_late(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let stocktake = id(&stocktake)?;
-    let command = buffered.json::<LatePosting>()?.into_command(stocktake);
-    let request = keyed(command, "stocktakes/post-late", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
-async fn cancel(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let stocktake = id(&stocktake)?;
-    let Retire {} = buffered.json()?;
-    let command = Command::Stocktake { stocktake, action: StocktakeAction::Cancel };
-    let request = keyed(command, "stocktakes/cancel", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }

@@ -1,33 +1,33 @@
-//! Handlers for heartbeats, the status of stores, and the pause of write-back.
+//! Handlers for the status of stores and the pause of write-back.
 
 use std::collections::BTreeSet;
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, RawPathParams, State};
 use axum::http::Uri;
-use holdfast_api::routes::{StoreListRoute, StoreRoute, WriteBackRoute};
-use holdfast_api::{
-    ClusterPosition, ErrorCode, Heartbeat, Problem, Retire, StoreStatus, StoreStatusPage, WriteBackChange,
-};
+use holdfast_api::routes::{StoreListRoute, StoreRoute};
+use holdfast_api::{ClusterPosition, ErrorCode, Problem, StoreStatus, StoreStatusPage, writes};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed, problem};
+use holdfast_http::response::{HandlerResult, json, problem};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Action, Command, StoreId};
+use holdfast_model::StoreId;
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, choice, parse_query};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
+use crate::http::reply::unless_refused;
+use crate::http::write::{BufferedRequest, execute, path_ids};
 
-/// The routes that take heartbeats and read the status of stores.
+/// The routes that read stores, and that pause write-back.
 pub fn routes() -> Routes<App> {
-    let one = Routes::of(|route| match route {
-        StoreRoute::Get => endpoint(status),
-        StoreRoute::Heartbeat => endpoint(heartbeat),
-        StoreRoute::StopMonitoring => endpoint(stop_monitoring),
+    let lists = Routes::of(|route| match route {
+        StoreListRoute::List => endpoint(list),
+        StoreListRoute::OpenOrders => endpoint(super::off_sale::open_orders),
+        StoreListRoute::Directory => endpoint(super::off_sale::directory),
     });
-    one.merge(Routes::of(|StoreListRoute::List| endpoint(list)))
-        .merge(Routes::of(|_: WriteBackRoute| endpoint(change_write_back)))
+    Routes::of(|StoreRoute::Get| endpoint(status))
+        .merge(lists)
+        .with(writes::CHANGE_WRITE_BACK.access(), endpoint(change_write_back))
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -66,40 +66,14 @@ async fn status(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> 
     Ok(json(200, &status))
 }
 
-async fn heartbeat(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let store = id(&store)?;
-    let body: Heartbeat = buffered.json()?;
-    let request = keyed(body.into_command(store).map_err(malformed)?, "heartbeat", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
-async fn stop_monitoring(
-    State(app): State<App>,
-    Path(store): Path<String>,
-    request: Request,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let store = id(&store)?;
-    let Retire {} = buffered.json()?;
-    let request = keyed(Command::StopMonitoring { store }, "heartbeat/delete", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
-}
-
 async fn change_write_back(
     State(app): State<App>,
-    Path(store): Path<String>,
-    request: Request,
+    path: RawPathParams,
+    request: BufferedRequest,
 ) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let store: StoreId = id(&store)?;
-    let WriteBackChange { paused, .. } = buffered.json()?;
-    let command = Action::PauseWriteBack { store: store.clone(), paused }.into();
-    let submission = keyed(command, "write-back", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, submission, |submitted, ended| {
-        if let Err(refusal) = &submitted.replies[0].result {
-            return problem(&ended.problem(refusal));
-        }
+    let (store, body) = request.decode(&writes::CHANGE_WRITE_BACK, path_ids(&path))?;
+    let submission = request.submission(&writes::CHANGE_WRITE_BACK, store.clone(), body)?;
+    let with_status = |_: &_| {
         let status = app.replica().read(|inventory| StoreStatus::read(inventory, &store));
         if status.monitored {
             return json(200, &status);
@@ -107,6 +81,6 @@ async fn change_write_back(
         let detail =
             format!("store {store} sends no heartbeats, so it has no write-back to change; check its id");
         problem(&Problem::new(ErrorCode::StoreNotMonitored, detail))
-    });
-    Ok(response.await)
+    };
+    Ok(execute(&app, &request, submission, |submitted| unless_refused(&submitted, with_status)).await)
 }

@@ -3,24 +3,19 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
-use holdfast_api::{
-    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferChange, TransferClosure,
-    TransferPage, TransferReceipt, time, transfer_status_name,
-};
+use holdfast_api::{ErrorCode, Problem, Transfer, TransferPage, time, transfer_status_name};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Command, ItemId, Reference, Scan, StoreId, TransferFilter, TransferId, TransferStatus, TransferView,
+    ItemId, Reference, Scan, StoreId, TransferFilter, TransferId, TransferStatus, TransferView,
 };
-use serde::de::DeserializeOwned;
 
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{Page, cached_response, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::search::{Search, search_transfers};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 const STATUSES: [TransferStatus; 3] =
     [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled];
@@ -28,25 +23,12 @@ const STATUSES: [TransferStatus; 3] =
 /// The most transfers that one page of a search by reference examines. Each can cost a read of the ledger.
 const MAX_SEARCHED_TRANSFERS: usize = 4096;
 
-/// The routes that create, list, read, change, ship, receive, close and cancel stock transfers.
+/// The routes that list and read transfers.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
-        TransferRoute::Create => endpoint(new_transfer),
         TransferRoute::List => endpoint(list),
         TransferRoute::Get => endpoint(transfer),
-        TransferRoute::Receive => endpoint(receive),
-        TransferRoute::Close => endpoint(close),
-        TransferRoute::Cancel => endpoint(cancel),
-        TransferRoute::Change => endpoint(change),
     })
-    .merge(Routes::of(|_: holdfast_api::routes::TransferRequestRoute| endpoint(ship)))
-}
-
-async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewShipment = buffered.json()?;
-    let request = keyed(body.into_command().map_err(malformed)?, "transfers", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, true).await)
 }
 
 async fn list(State(app): State<App>, principal: Principal, request: Request) -> HandlerResult {
@@ -184,43 +166,4 @@ async fn transfer(
     })?;
     principal.may_see_transfer(&found)?;
     Ok(json(200, &Transfer::from(&found)))
-}
-
-async fn on_transfer<B: DeserializeOwned>(
-    app: &App,
-    transfer: &str,
-    request: Request,
-    route: &str,
-    command: impl FnOnce(B, TransferId) -> Command,
-) -> HandlerResult {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
-    let transfer = id(transfer)?;
-    let command = command(buffered.json()?, transfer);
-    let request = keyed(command, route, &buffered.parts)?;
-    Ok(execute(app, &buffered, request, false).await)
-}
-
-async fn ship(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    on_transfer(&app, &transfer, request, "transfers/ship", holdfast_api::RequestShipment::into_command).await
-}
-
-async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    on_transfer(&app, &transfer, request, "transfers/receive", TransferReceipt::into_command).await
-}
-
-async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    on_transfer(&app, &transfer, request, "transfers/close", TransferClosure::into_command).await
-}
-
-async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    on_transfer(&app, &transfer, request, "transfers/cancel", TransferCancellation::into_command).await
-}
-
-async fn change(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let transfer = id(&transfer)?;
-    let body: TransferChange = buffered.json()?;
-    let request =
-        keyed(body.into_command(transfer).map_err(malformed)?, "transfers/change", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }

@@ -8,8 +8,8 @@ use holdfast_model::{Command, Effect, Inventory, Request};
 use holdfast_replica::Submitted;
 use tokio::time::Instant;
 
-use super::attempt::Attempt;
-use super::{count_lookup, guards};
+use super::count_lookup;
+use super::leader::{Attempt, propose};
 use crate::auth::needs_admin;
 use crate::http::App;
 
@@ -39,6 +39,5 @@ pub async fn submit(app: &App, mut requests: Vec<Request>, deadline: Instant) ->
     if requests.iter().any(|request| request.command.needs_lookup()) {
         return count_lookup::submit(app, requests, deadline).await;
     }
-    let left = deadline.saturating_duration_since(Instant::now());
-    Attempt::of_submit(guards::propose(app, &mut requests, left).await)
+    propose(app, &mut requests, deadline).await
 }

@@ -12,9 +12,8 @@ use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted};
 use parking_lot::MutexGuard;
 use tokio::time::{Instant, timeout_at};
 
-use super::attempt::{Attempt, catch_up_as_leader};
-use super::guards;
 use super::idempotency::is_atomic;
+use super::leader::{Attempt, catch_up_as_leader, propose};
 use crate::blocking::blocking;
 use crate::errors::{of_archive_error, of_ledger_error, of_submit_error};
 use crate::http::App;
@@ -47,12 +46,7 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
         // A late count or a void has the same effect on the shelf wherever it is in the log, so it may follow the rest of its batch.
         let counts = stale.iter().map(|&position| requests[position].clone()).collect();
         match attempt(app, counts, deadline).await {
-            Attempt::Done(retried) => {
-                submitted.applied_seq = retried.applied_seq;
-                for (position, reply) in stale.into_iter().zip(retried.replies) {
-                    submitted.replies[position] = reply;
-                }
-            }
+            Attempt::Done(retried) => submitted.replace(&stale, retried),
             failed if stale.len() == requests.len() => return failed,
             // Part of the batch was applied, so the client must not be told that nothing was.
             _ => return Attempt::Refused(of_submit_error(&SubmitError::OutcomeUnknown)),
@@ -75,14 +69,13 @@ async fn submit_atomic(app: &App, requests: &[Request], deadline: Instant) -> At
 }
 
 async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
-    let left = || deadline.saturating_duration_since(Instant::now());
     // The look-up must include every acknowledged write, or a valid `asOfSeq` would appear to be ahead.
     if let Some(failed) = catch_up_as_leader(app, deadline).await {
         return failed;
     }
     let looked_up = timeout_at(deadline, look_up(app, requests, deadline)).await;
     match looked_up.unwrap_or_else(|_| Err(timed_out())) {
-        Ok(mut requests) => Attempt::of_submit(guards::propose(app, &mut requests, left()).await),
+        Ok(mut requests) => propose(app, &mut requests, deadline).await,
         Err(problem) => Attempt::Refused(problem),
     }
 }

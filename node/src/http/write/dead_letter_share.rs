@@ -12,14 +12,14 @@ use std::sync::atomic::Ordering;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
-    Command, DeadLetterId, History, Inventory, LetterAction, LetterRoom, LetterSummary, Refusal, Reply,
-    Request, Seq, StoreId,
+    Command, DeadLetterId, History, Inventory, LetterAction, LetterRoom, LetterSummary, Refusal, Request,
+    StoreId,
 };
 use holdfast_replica::Submitted;
 use tokio::time::{Instant, timeout_at};
 
 use super::admin;
-use super::attempt::Attempt;
+use super::leader::Attempt;
 use crate::errors::of_archive_error;
 use crate::http::App;
 
@@ -62,7 +62,7 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
         .filter_map(|(request, &is_admitted)| is_admitted.then_some(request))
         .collect();
     shares.rejected.fetch_add((verdicts.len() - admitted.len()) as u64, Ordering::Relaxed);
-    let mut submitted = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
+    let mut submitted = Submitted::new(Vec::new(), app.replica().applied_seq());
     if !admitted.is_empty() {
         *in_doubt = true;
         submitted = match admin::submit(app, admitted, deadline).await {
@@ -71,11 +71,10 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
         };
         *in_doubt = false;
     }
-    let rejection = Reply { result: Err(refusal), seq: Seq(0), replayed: false };
-    let mut applied = submitted.replies.into_iter();
-    let reply = |is_admitted: bool| if is_admitted { applied.next() } else { Some(rejection.clone()) };
-    let replies = verdicts.into_iter().filter_map(reply).collect();
-    Attempt::Done(Submitted { replies, applied_seq: submitted.applied_seq })
+    Attempt::Done(
+        submitted
+            .with_refusals(verdicts.into_iter().map(|is_admitted| (!is_admitted).then(|| refusal.clone()))),
+    )
 }
 
 fn busy() -> Attempt<Submitted> {

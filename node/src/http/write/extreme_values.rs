@@ -9,7 +9,7 @@ use holdfast_replica::Submitted;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::attempt::{Attempt, catch_up_as_leader};
+use super::leader::{Attempt, catch_up_as_leader};
 use crate::errors::of_archive_error;
 use crate::http::App;
 

@@ -91,6 +91,13 @@ impl Submission {
         Self { requests: Vec::with_capacity(commands), aliases: Aliases::default(), only_row: None }
     }
 
+    /// A single command that ignores the request's idempotency key.
+    pub fn without_key(command: Command, parts: &Parts) -> Self {
+        let mut submission = Self::with_capacity(1);
+        submission.push(command, "", None, Principal::of(parts));
+        submission
+    }
+
     /// Appends a command. Keys are scoped to the route and the caller, so two callers can use the same text without colliding.
     pub fn push(
         &mut self,

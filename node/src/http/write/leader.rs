@@ -7,18 +7,64 @@ use axum::http::StatusCode;
 use axum::http::header::LOCATION;
 use axum::http::request::Parts;
 use axum::response::Response;
+use holdfast_api::Problem;
 use holdfast_http::response::problem;
-use holdfast_replica::{Member, SubmitError};
+use holdfast_model::{Request, share_scopes};
+use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::attempt::Attempt;
 use super::request::BufferedRequest;
-use crate::errors::of_submit_error;
+use crate::auth::Audited;
+use crate::errors::{of_admin_error, of_read_error, of_submit_error};
 use crate::http::App;
 use crate::http::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
 
 /// The delay between two attempts to reach a leader.
 const LEADER_RETRY_DELAY: Duration = Duration::from_millis(10);
+
+/// The result of one attempt to execute a request on this node.
+pub enum Attempt<T> {
+    Done(T),
+    /// Nothing was applied, because this other member is the leader.
+    Elsewhere(Member),
+    Refused(Problem),
+}
+
+impl Attempt<Submitted> {
+    pub fn of_submit(result: Result<Submitted, SubmitError>) -> Self {
+        match result {
+            Ok(submitted) => Self::Done(submitted),
+            Err(SubmitError::NotLeader { leader }) => Self::Elsewhere(leader),
+            Err(error) => Self::Refused(of_submit_error(&error)),
+        }
+    }
+}
+
+/// Proposes `requests`, and waits until `deadline` for their replies. If another member is the leader, they stay in `requests`.
+pub async fn propose(app: &App, requests: &mut Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
+    // A log entry lists its caller's stores only once.
+    share_scopes(requests);
+    Attempt::of_submit(
+        app.replica().submit(requests, deadline.saturating_duration_since(Instant::now())).await,
+    )
+}
+
+/// Waits until this node has applied every acknowledged write. Returns the failed attempt if that times out, or if another member
+/// is the leader.
+pub async fn catch_up_as_leader(app: &App, deadline: Instant) -> Option<Attempt<Submitted>> {
+    let replica = app.replica();
+    if let Err(reason) = replica.check_member() {
+        return Some(Attempt::Refused(of_submit_error(&SubmitError::Stopped(reason))));
+    }
+    let other_leader = || replica.leading().filter(|leader| leader.id != replica.me().id);
+    if let Some(leader) = other_leader() {
+        return Some(Attempt::Elsewhere(leader));
+    }
+    if let Err(error) = replica.read_barrier(deadline.saturating_duration_since(Instant::now())).await {
+        return Some(Attempt::Refused(of_read_error(&error)));
+    }
+    other_leader().map(Attempt::Elsewhere)
+}
 
 /// Runs `attempt` if this node is the leader, and otherwise forwards or redirects the request. Retries until the deadline, as
 /// long as nothing has been applied or the request is idempotent (`can_repeat`).
@@ -72,6 +118,35 @@ pub async fn on_leader<T, F: Future<Output = Attempt<T>>>(
     }
 }
 
+/// Runs an administrative change on the leader, builds the response with `answer`, and writes it to the audit log.
+pub async fn administer<T, F>(
+    app: &App,
+    buffered: &BufferedRequest,
+    change: impl Fn(Duration) -> F,
+    answer: impl FnOnce(T) -> Response,
+) -> Response
+where
+    F: Future<Output = Result<T, AdminError>>,
+{
+    let attempt = |left: Duration| {
+        let change = change(left);
+        async move {
+            match change.await {
+                Ok(done) => Attempt::Done(done),
+                Err(AdminError::NotLeader { leader }) => Attempt::Elsewhere(leader),
+                Err(error) => Attempt::Refused(of_admin_error(&error)),
+            }
+        }
+    };
+    let audited = Audited::new(&buffered.parts);
+    let response = match on_leader(app, buffered, false, attempt).await {
+        Ok(done) => answer(done),
+        Err(response) => response,
+    };
+    audited.write(&response);
+    response
+}
+
 fn unknown() -> Response {
     problem(&of_submit_error(&SubmitError::OutcomeUnknown))
 }
@@ -102,7 +177,7 @@ fn redirect(app: &App, leader: &Member, parts: &Parts) -> Response {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_api::{ErrorCode, Problem};
+    use holdfast_api::ErrorCode;
 
     use super::*;
 

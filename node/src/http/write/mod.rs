@@ -1,22 +1,15 @@
-//! The write path, which the handlers of all write requests share.
-//!
-//! `request` buffers a request and `idempotency` attaches its key. `execute` then runs the steps of `admission`, and `leader`
-//! gets the request to the leader, where `proposal` puts its commands into the log.
+//! The write path, which the handlers of all write requests share. `pipeline` has its steps in order, and `leader` gets a request to
+//! the leader. The other modules are single steps.
 
 mod admin;
-mod admission;
-mod advice;
-mod attempt;
 mod background;
 mod cost_dates;
 mod count_lookup;
 mod dead_letter_share;
-mod execute;
 mod extreme_values;
-mod guards;
 pub mod idempotency;
 mod leader;
-mod proposal;
+mod pipeline;
 mod request;
 mod reserved_store;
 mod retention_floor;
@@ -26,7 +19,8 @@ mod withheld;
 
 pub use background::BackgroundTurn;
 pub use count_lookup::read_in_turns;
-pub use execute::{administer, execute, execute_all, execute_all_async};
 pub use idempotency::keyed;
-pub use request::{BufferedRequest, MAX_BODY_BYTES, is_octets};
+pub use leader::administer;
+pub use pipeline::{execute, execute_async, serve};
+pub use request::{BufferedRequest, is_octets, path_ids};
 pub use stocktake_posting::post_stocktakes;

@@ -3,17 +3,20 @@
 use std::time::Duration;
 
 use axum::body::Bytes;
-use axum::extract::Request;
+use axum::extract::{FromRequest, RawPathParams, Request};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
-use holdfast_api::{OCTET_STREAM, Problem, Retire, header, json_error_code};
-use holdfast_http::body::{Classifier, has_content_type, json_object_with, read_body};
-use holdfast_http::response::malformed;
+use axum::response::Response;
+use holdfast_api::writes::{BodyRule, PathIds, Write};
+use holdfast_api::{OCTET_STREAM, Problem, header, json_error_code};
+use holdfast_http::body::{Classifier, has_content_type, json_array, json_object_with, read_body};
+use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_model::Description;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
+use super::idempotency::{Submission, keyed};
 use crate::http::App;
 use crate::http::read_path::parse_query;
 
@@ -69,13 +72,41 @@ impl BufferedRequest {
         json_object_with(&self.parts.headers, &self.body, classify)
     }
 
-    /// The `ifVersion` in the query of a deletion, which has no other parameters.
+    /// Decodes the body that `write` declares, and returns it with the path's ids.
     ///
     /// # Errors
-    /// If it is not a number, or the body is not empty.
-    pub fn deletion_version(&self) -> Result<Option<u64>, Problem> {
-        let Retire {} = self.json()?;
-        parse_query(&self.parts.uri, &["ifVersion"])?.number("ifVersion")
+    /// If the ids or the body are invalid.
+    pub fn decode<I, B: DeserializeOwned, R>(
+        &self,
+        write: &Write<I, B, R>,
+        ids: Result<I, Problem>,
+    ) -> Result<(I, B), Problem> {
+        match write.route.body {
+            BodyRule::Required | BodyRule::Optional | BodyRule::Absent => Ok((ids?, self.json()?)),
+            BodyRule::OptionalCheckedFirst | BodyRule::AbsentCheckedFirst => {
+                let body = self.json()?;
+                Ok((ids?, body))
+            }
+            BodyRule::Array => Ok((ids?, json_array(&self.parts.headers, &self.body)?)),
+        }
+    }
+
+    /// Builds the command of `write`, with the request's `ifVersion` and idempotency key.
+    ///
+    /// # Errors
+    /// If the body has no command, or the query or the key is invalid.
+    pub fn submission<I, B, R>(
+        &self,
+        write: &Write<I, B, R>,
+        ids: I,
+        body: B,
+    ) -> Result<Submission, Problem> {
+        let mut command = (write.command)(body, ids).map_err(malformed)?;
+        if write.route.versioned.is_some() {
+            command =
+                command.if_record_version(parse_query(&self.parts.uri, &["ifVersion"])?.number("ifVersion")?);
+        }
+        keyed(command, write.route.label, &self.parts)
     }
 
     /// Computes the deadline for proposing or forwarding the request, from the node's request timeout or the client's, whichever
@@ -128,6 +159,23 @@ impl BufferedRequest {
     pub fn validate_routing_headers(&self, app: &App) -> Result<(), Problem> {
         self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
     }
+}
+
+/// As a handler's last argument, it reads a body of up to [`MAX_BODY_BYTES`].
+impl FromRequest<App> for BufferedRequest {
+    type Rejection = Response;
+
+    async fn from_request(request: Request, app: &App) -> Result<Self, Response> {
+        Self::read(app, request, MAX_BODY_BYTES).await.map_err(|refused| problem(&refused))
+    }
+}
+
+/// Parses the ids in a write route's path.
+///
+/// # Errors
+/// If one is invalid.
+pub fn path_ids<I: PathIds>(path: &RawPathParams) -> Result<I, Problem> {
+    I::parse(&mut path.iter().map(|(_, value)| value)).map_err(malformed)
 }
 
 /// Whether the `Content-Type` header says that the body is in the compact binary encoding instead of JSON.

@@ -14,8 +14,8 @@ use holdfast_model::{
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
-use super::attempt::Attempt;
 use super::count_lookup::{read_in_turns, submit};
+use super::leader::Attempt;
 use crate::errors::of_submit_error;
 use crate::http::App;
 

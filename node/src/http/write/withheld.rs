@@ -1,7 +1,7 @@
 //! Takes the commands that the node refuses itself out of a submission, and puts their refusals among the state machine's replies.
 //! The write path calls it. The idempotency keys of such commands are not stored, so a retry is checked again.
 
-use holdfast_model::{Refusal, Reply, Seq};
+use holdfast_model::Refusal;
 use holdfast_replica::Submitted;
 
 use super::idempotency::{Submission, is_atomic};
@@ -27,19 +27,13 @@ impl Withheld {
 
     /// Inserts a refusal for each withheld command among the replies to the other commands.
     pub fn merge(self, submitted: Submitted) -> Submitted {
-        let mut applied = submitted.replies.into_iter();
-        let reply = |verdict: Option<Refusal>| match verdict {
-            Some(refusal) => Some(Reply { result: Err(refusal), seq: Seq(0), replayed: false }),
-            None => applied.next(),
-        };
-        let replies = self.0.into_iter().filter_map(reply).collect();
-        Submitted { replies, applied_seq: submitted.applied_seq }
+        submitted.with_refusals(self.0)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use holdfast_model::{Command, Outcome};
+    use holdfast_model::{Command, Explanation, Outcome, Reply, Seq};
 
     use super::*;
 
@@ -49,8 +43,17 @@ mod tests {
         commands.into_iter().for_each(|command| submission.push(command, "batch", None, None));
         let withheld = Withheld::take(&mut submission, vec![(last, Refusal::NoLines)]).unwrap();
         let done = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-        let submitted = Submitted { replies: vec![done; submission.requests.len()], applied_seq: Seq(0) };
+        let submitted = Submitted::new(vec![done; submission.requests.len()], Seq(0));
         withheld.merge(submitted).replies.into_iter().map(|reply| reply.result).collect()
+    }
+
+    #[test]
+    fn an_explanation_stays_with_its_reply() {
+        let refused = Reply { result: Err(Refusal::NoLines), seq: Seq(0), replayed: false };
+        let mut submitted = Submitted::new(vec![refused; 2], Seq(0));
+        submitted.explanations.push((1, Explanation::default()));
+        let merged = Withheld(vec![None, Some(Refusal::NoLines), None]).merge(submitted);
+        assert_eq!([0, 1, 2].map(|position| merged.explanation(position).is_some()), [false, false, true]);
     }
 
     #[test]

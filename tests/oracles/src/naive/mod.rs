@@ -116,7 +116,7 @@ impl Naive {
         self.forget_keys(entry.requests.len());
         let replies = entry.requests.iter().map(|request| self.decide(request)).collect();
         let records = self.ledger[before..].to_vec();
-        Applied { replies, records, trim_before: self.trimmed }
+        Applied { replies, records, trim_before: self.trimmed, ..Applied::default() }
     }
 
     fn decide(&mut self, request: &Request) -> Reply {

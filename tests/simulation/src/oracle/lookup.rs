@@ -37,5 +37,8 @@ pub fn strip(entry: &Entry, applied: &Applied, is_stale: bool) -> (Entry, Applie
         .map(|(request, reply)| (request.clone(), reply.clone()))
         .unzip();
     let records = applied.records.clone();
-    (Entry { requests, ..*entry }, Applied { replies, records, trim_before: applied.trim_before })
+    (
+        Entry { requests, ..*entry },
+        Applied { replies, records, trim_before: applied.trim_before, ..Applied::default() },
+    )
 }

@@ -3,7 +3,7 @@
 use holdfast_api::routes::{ClusterRoute, KeyRoute, ModelVersionRoute, SecretRoute, SettingsRoute};
 use holdfast_api::{
     ACCEPT_DATA_LOSS, AddMember, Audit, Identity, KeyList, KeyRotation, KeySecrets, MadeApiKey, NewKey,
-    RaiseModelVersion, RaisePlan, SecretExpiry, Settings, Status, TransferLeadership, TrimLedger,
+    RaiseModelVersion, RaisePlan, SecretExpiry, Settings, Status, TransferLeadership, TrimLedger, writes,
 };
 use holdfast_model::Actor;
 use reqwest::Method;
@@ -38,7 +38,7 @@ impl Client {
 
     /// Deletes ledger records older than `before`, and returns the oldest sequence number that remains.
     pub async fn trim_ledger(&self, before: u64) -> Result<Value, Error> {
-        self.change(at(SettingsRoute::TrimLedger, &[]), Idempotency::Keyed, &TrimLedger { before }).await
+        self.write_as(&writes::TRIM_LEDGER, (), &TrimLedger { before }).await
     }
 
     /// Creates an API key. The caller should generate and keep the secret and send only its hash, which makes the request
@@ -68,7 +68,7 @@ impl Client {
 
     /// Revokes an API key.
     pub async fn revoke_api_key(&self, name: &Actor) -> Result<MadeApiKey, Error> {
-        self.change(at(KeyRoute::Revoke, &[name]), Idempotency::Keyed, &json!({})).await
+        self.write(&writes::REVOKE_API_KEY, name.clone(), &holdfast_api::Retire {}).await
     }
 
     /// Returns the principal that the cluster authenticates this client as.

@@ -3,13 +3,12 @@
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
     DeadLetter, DeadLetterGroups, NewDeadLetter, NewFilteredSubscription, Retire, Subscription,
-    SubscriptionResult,
+    SubscriptionResult, writes,
 };
-use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
+use holdfast_model::{DeadLetterId, StoreId, SubscriptionId};
 use serde_json::Value;
 
 use crate::routes::ids::{new_dead_letter_id, new_subscription_id};
-use crate::routes::write::at;
 use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
@@ -33,8 +32,7 @@ impl Client {
         mut body: NewFilteredSubscription,
     ) -> Result<SubscriptionResult, Error> {
         body.subscription_id.get_or_insert_with(new_subscription_id);
-        let command = body.clone().into_command().ok();
-        self.execute(at(RegistryRoute::Subscribe, &[]), &body, command).await
+        self.write(&writes::CREATE_SUBSCRIPTION, (), &body).await
     }
 
     /// Returns a subscription. `with_secrets` includes its signing secrets, for the service that signs the webhooks.
@@ -49,16 +47,14 @@ impl Client {
 
     /// Removes a subscription and its secrets.
     pub async fn remove_subscription(&self, subscription: SubscriptionId) -> Result<Value, Error> {
-        let command = Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe };
-        self.execute(at(RegistryRoute::Unsubscribe, &[&subscription]), &Retire {}, command).await
+        self.write_as(&writes::REMOVE_SUBSCRIPTION, subscription, &Retire {}).await
     }
 
     /// Stores a dead letter (an undeliverable webhook message or a store event that could not be applied) and returns its ID.
     /// Generates the ID if the body has none.
     pub async fn keep_dead_letter(&self, mut body: NewDeadLetter) -> Result<DeadLetterId, Error> {
         let id = *body.dead_letter_id.get_or_insert_with(new_dead_letter_id);
-        let command = body.clone().into_command().ok();
-        let _: Value = self.execute(at(RegistryRoute::KeepLetter, &[]), &body, command).await?;
+        self.write(&writes::KEEP_DEAD_LETTER, (), &body).await?;
         Ok(id)
     }
 
@@ -85,13 +81,11 @@ impl Client {
 
     /// Marks a dead letter for replay by the sync service.
     pub async fn requeue_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
-        let command = Command::DeadLetter { letter, action: LetterAction::Requeue };
-        self.execute(at(RegistryRoute::RequeueLetter, &[&letter]), &Retire {}, command).await
+        self.write_as(&writes::REQUEUE_DEAD_LETTER, letter, &Retire {}).await
     }
 
     /// Removes a dead letter.
     pub async fn remove_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
-        let command = Command::DeadLetter { letter, action: LetterAction::Remove };
-        self.execute(at(RegistryRoute::RemoveLetter, &[&letter]), &Retire {}, command).await
+        self.write_as(&writes::REMOVE_DEAD_LETTER, letter, &Retire {}).await
     }
 }

@@ -3,7 +3,7 @@
 //! A storefront may pass an entry on to a browser, so no caller gets costs here, whatever its role.
 
 use holdfast_api::openapi::{Document, describe_launch_status};
-use holdfast_api::routes::{Access, CatalogRoute, LaunchRoute, Route};
+use holdfast_api::routes::{Access, CatalogRoute, Route};
 use holdfast_api::{CatalogItem, CatalogPage, ErrorCode};
 use holdfast_http::Routes;
 use holdfast_sdk::model::{Code, ItemId, ItemName, Reference};
@@ -26,7 +26,7 @@ impl Route for CatalogRead {
         match self {
             Self::List => CatalogRoute::List.definition(),
             Self::Get => CatalogRoute::Get.definition(),
-            Self::Launch => LaunchRoute::Get.definition(),
+            Self::Launch => CatalogRoute::Launch.definition(),
         }
     }
 }

@@ -1,17 +1,18 @@
 //! Makes a handler of a route: it validates the request, and relays it to the same route of the cluster. The method and path come
 //! from the route table, and the need for an idempotency key from the properties of the request's command.
 
+use std::any::Any;
 use std::time::Instant;
 
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
 use axum::response::Response;
 use holdfast_api::routes::{Access, Route};
+use holdfast_api::writes::{Body, PathIds, Write};
 use holdfast_api::{AvailabilityQuery, ErrorCode, Problem};
-use holdfast_http::query::id;
 use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Endpoint, endpoint};
-use holdfast_sdk::model::{Command, HoldId, ItemId, OrderAction, OrderId, StoreId, Target};
+use holdfast_sdk::model::{Command, OrderAction, OrderId, Target};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -22,53 +23,11 @@ use crate::relay::{BufferedRequest, forward_read, forward_redacted};
 /// The values of a path's parameters, in order.
 type Parameters = Result<Path<Vec<String>>, PathRejection>;
 
-/// The ids in a route's path.
-pub trait PathIds: Sized + Send + 'static {
-    /// Validates the values of the path's parameters, and returns them with the path that has them in their canonical form.
-    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem>;
-
-    /// The order that the path names, if any.
-    fn order(&self) -> Option<OrderId> {
-        None
-    }
-}
-
-impl PathIds for () {
-    fn parse(route: &Access, _: &[String]) -> Result<(Self, String), Problem> {
-        Ok(((), route.path_with(&[])))
-    }
-}
-
-impl PathIds for HoldId {
-    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
-        id(&values[0]).map(|hold: Self| (hold, route.path_with(&[&hold])))
-    }
-}
-
-impl PathIds for ItemId {
-    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
-        let item: Self = id(&values[0])?;
-        let path = route.path_with(&[&item]);
-        Ok((item, path))
-    }
-}
-
-impl PathIds for OrderId {
-    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
-        id(&values[0]).map(|order: Self| (order, route.path_with(&[&order])))
-    }
-
-    fn order(&self) -> Option<OrderId> {
-        Some(*self)
-    }
-}
-
-impl PathIds for (StoreId, ItemId) {
-    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
-        let (store, item): Self = (id(&values[0])?, id(&values[1])?);
-        let path = route.path_with(&[&store, &item]);
-        Ok(((store, item), path))
-    }
+/// Validates the values of a path's parameters, and returns them with the path that has them in their canonical form.
+fn parse<I: PathIds>(route: &Access, values: &[String]) -> Result<(I, String), Problem> {
+    let ids = I::parse(&mut values.iter().map(String::as_str)).map_err(malformed)?;
+    let path = ids.path(route);
+    Ok((ids, path))
 }
 
 /// Makes an endpoint of a handler, which gets the values of the path's parameters. It limits the in-flight requests, and records
@@ -105,7 +64,7 @@ pub fn read<I: PathIds>(route: impl Route) -> Endpoint<App> {
     let route = route.definition();
     admitted(move |app, values, request| async move {
         let (parts, _) = request.into_parts();
-        let (_, path) = I::parse(&route, &values)?;
+        let (_, path) = parse::<I>(&route, &values)?;
         forward_read(&app, &parts.headers, path, parts.uri.query()).await
     })
 }
@@ -118,7 +77,7 @@ where
     let route = route.definition();
     admitted(move |app, values, request| async move {
         let (parts, _) = request.into_parts();
-        let (_, path) = I::parse(&route, &values)?;
+        let (_, path) = parse::<I>(&route, &values)?;
         forward_redacted(&app, &parts.headers, path, parts.uri.query(), redact).await
     })
 }
@@ -134,25 +93,17 @@ pub fn query(route: impl Route) -> Endpoint<App> {
     })
 }
 
-/// Relays a write after filling in `defaults`. `command_of` gives `None` for a body that the cluster will refuse.
-pub fn write<B, I>(
-    route: impl Route,
-    defaults: Defaults<B>,
-    command_of: fn(B, I) -> Option<Command>,
-) -> Endpoint<App>
-where
-    B: Clone + Serialize + DeserializeOwned + Send + Sync + 'static,
-    I: PathIds,
-{
-    let route = route.definition();
+/// Relays a write after filling in `defaults`. A body that has no command is relayed too, so that the cluster refuses it.
+pub fn write<I: PathIds, B: Body, R>(write: &'static Write<I, B, R>, defaults: Defaults<B>) -> Endpoint<App> {
+    let route = write.access();
     admitted(move |app, values, request| async move {
         let method = request.method().clone();
         let mut request = BufferedRequest::read(&app, request).await?;
-        let (ids, path) = I::parse(&route, &values)?;
+        let (ids, path) = parse::<I>(&route, &values)?;
         let mut body: B = request.json()?;
         defaults(&mut body, &app.config, request.has_key());
-        let mut order = ids.order();
-        if let Some(command) = command_of(body.clone(), ids) {
+        let mut order = (&ids as &dyn Any).downcast_ref::<OrderId>().copied();
+        if let Ok(command) = (write.command)(body.clone(), ids) {
             order = order.or_else(|| placed_order(&command));
             if needs_generated_key(&command) {
                 request.ensure_key();

@@ -1,102 +1,57 @@
-//! The routes that the service forwards to the cluster. Each write names its body's command, and the service's defaults if it has any.
+//! The routes that the service forwards to the cluster: every route of orders and holds, and some reads.
 
-use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RefundRoute, RowHoldRoute};
-use holdfast_api::{
-    CancelOrder, ChargebackReversal, CommitOrder, Extend, ExtendOrder, HoldConfirmation, LineConfirmation,
-    LineReservation, NewChargeback, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines, NewRefund,
-    NewReturn, NewSourcedHold, OrderPicks, RefundDismissal, RefundRelease, Release, ReleaseHold,
-    ReportPayment, ReportRefund, RerouteOrder,
-};
+use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute};
+use holdfast_api::writes::{self, Body, PathIds, Visitor, Write};
 use holdfast_http::Routes;
 use holdfast_sdk::model::{HoldId, OrderId};
 
 use super::catalog;
-use super::defaults::{self, none};
+use super::defaults::{self, Defaults};
 use super::endpoints::{query, read, write};
 use crate::app::App;
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
-    let availability = Routes::of(|route: AvailabilityRoute| query(route));
-    orders().merge(refunds()).merge(row_holds()).merge(holds()).merge(availability).merge(catalog::routes())
+    let mut relayed = Relayed(reads())
+        .with_defaults(&writes::RESERVE, defaults::row_hold)
+        .with_defaults(&writes::CREATE_HOLD, defaults::hold)
+        .with_defaults(&writes::PLACE_ORDER, defaults::order)
+        .with_defaults(&writes::REPLACE_ORDER_LINES, defaults::order_lines)
+        .with_defaults(&writes::PAY_ORDER, defaults::payment)
+        .with_defaults(&writes::COMMIT_ORDER, defaults::commit)
+        .with_defaults(&writes::REROUTE_ORDER, defaults::reroute);
+    writes::row_holds(&mut relayed);
+    writes::holds(&mut relayed);
+    writes::orders(&mut relayed);
+    relayed.0
 }
 
-fn orders() -> Routes<App> {
-    Routes::of(|route| match route {
+fn reads() -> Routes<App> {
+    let orders = Routes::of(|route| match route {
         OrderRoute::List => read::<()>(route),
         OrderRoute::Get => read::<OrderId>(route),
-        OrderRoute::Place => write(route, defaults::order, |body: NewOrder, ()| body.into_command().ok()),
-        OrderRoute::ReplaceLines => {
-            write(route, defaults::order_lines, |body: NewOrderLines, order| body.into_command(order).ok())
-        }
-        OrderRoute::Pay => {
-            write(route, defaults::payment, |body: ReportPayment, order| body.into_command(order).ok())
-        }
-        OrderRoute::Cancel => write(route, none, |body: CancelOrder, order| body.into_command(order).ok()),
-        OrderRoute::Refund => write(route, none, |body: ReportRefund, order| body.into_command(order).ok()),
-        OrderRoute::Extend => write(route, none, |body: ExtendOrder, order| Some(body.into_command(order))),
-        OrderRoute::RequestRefund => {
-            write(route, none, |body: NewRefund, order| body.into_command(order).ok())
-        }
-        OrderRoute::Chargeback => {
-            write(route, none, |body: NewChargeback, order| Some(body.into_command(order)))
-        }
-        OrderRoute::Fulfil => {
-            write(route, none, |body: NewFulfillment, order| Some(body.into_command(order)))
-        }
-        OrderRoute::Return => write(route, none, |body: NewReturn, order| Some(body.into_command(order))),
-        OrderRoute::Pick => write(route, none, |body: OrderPicks, order| body.into_command(order).ok()),
-        OrderRoute::Reroute => {
-            write(route, defaults::reroute, |body: RerouteOrder, order| Some(body.into_command(order)))
-        }
-        OrderRoute::Commit => {
-            write(route, defaults::commit, |body: CommitOrder, order| Some(body.into_command(order)))
-        }
-    })
-}
-
-fn refunds() -> Routes<App> {
-    Routes::of(|route| match route {
-        RefundRoute::Release => {
-            write(route, none, |body: RefundRelease, order| body.into_command(order).ok())
-        }
-        RefundRoute::Dismiss => {
-            write(route, none, |body: RefundDismissal, order| body.into_command(order).ok())
-        }
-        RefundRoute::ReverseChargeback => {
-            write(route, none, |body: ChargebackReversal, order| Some(body.into_command(order)))
-        }
-    })
-}
-
-fn holds() -> Routes<App> {
-    Routes::of(|route| match route {
+    });
+    let holds = Routes::of(|route| match route {
         HoldRoute::List => read::<()>(route),
         HoldRoute::Get => read::<HoldId>(route),
-        HoldRoute::Create => {
-            write(route, defaults::hold, |body: NewSourcedHold, ()| body.into_command().ok())
-        }
-        HoldRoute::Confirm => {
-            write(route, none, |body: HoldConfirmation, hold| Some(body.into_command(hold)))
-        }
-        HoldRoute::Release => write(route, none, |body: ReleaseHold, hold| Some(body.into_command(hold))),
-        HoldRoute::Extend => write(route, none, |body: Extend, hold| Some(body.into_command(hold))),
-        HoldRoute::ReplaceLines => {
-            write(route, none, |body: NewHoldLines, hold| body.into_command(hold).ok())
-        }
-    })
+    });
+    orders.merge(holds).merge(Routes::of(|route: AvailabilityRoute| query(route))).merge(catalog::routes())
 }
 
-fn row_holds() -> Routes<App> {
-    Routes::of(|route| match route {
-        RowHoldRoute::Reserve => write(route, defaults::row_hold, |body: LineReservation, (store, item)| {
-            body.into_command(store, item).ok()
-        }),
-        RowHoldRoute::Confirm => {
-            write(route, none, |body: LineConfirmation, (store, item)| Some(body.into_command(store, item)))
-        }
-        RowHoldRoute::Release => {
-            write(route, none, |body: Release, (store, item)| Some(body.into_command(store, item)))
-        }
-    })
+struct Relayed(Routes<App>);
+
+impl Relayed {
+    fn with_defaults<I: PathIds, B: Body, R>(
+        self,
+        route: &'static Write<I, B, R>,
+        defaults: Defaults<B>,
+    ) -> Self {
+        Self(self.0.with(route.access(), write(route, defaults)))
+    }
+}
+
+impl Visitor for Relayed {
+    fn visit<I: PathIds, B: Body, R>(&mut self, route: &'static Write<I, B, R>) {
+        self.0.add_write(&route.route, write(route, defaults::none));
+    }
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_api::routes::StopSaleRoute;
+use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{Availability, Movement, OffSale};
 use holdfast_sdk::model::{ItemId, ReasonCode, StoreId, TradingState, UtcMillis};
 use holdfast_sdk::{Client, Error, Relay};
@@ -212,7 +212,7 @@ impl OffSaleCache {
 }
 
 async fn read(client: &Client) -> Result<OffSaleLists, Error> {
-    let request = Relay::get(StopSaleRoute::OffSale.access().path, READ_TIMEOUT);
+    let request = Relay::get(CatalogRoute::OffSale.access().path, READ_TIMEOUT);
     let body = successful_body(client.relay(&request).await?)?;
     serde_json::from_slice::<OffSale>(&body)
         .map(OffSaleLists::from)

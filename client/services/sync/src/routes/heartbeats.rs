@@ -3,6 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Uri};
 use holdfast_api::routes::StoreRoute;
+use holdfast_api::writes::{HEARTBEAT, STOP_MONITORING};
 use holdfast_api::{Heartbeat, Problem, header};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
@@ -19,11 +20,9 @@ const MAX_BODY_BYTES: usize = 64 << 10;
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
-    Routes::of(|route| match route {
-        StoreRoute::Get => endpoint(status),
-        StoreRoute::Heartbeat => endpoint(heartbeat),
-        StoreRoute::StopMonitoring => endpoint(stop_monitoring),
-    })
+    Routes::of(|StoreRoute::Get| endpoint(status))
+        .with(HEARTBEAT.access(), endpoint(heartbeat))
+        .with(STOP_MONITORING.access(), endpoint(stop_monitoring))
 }
 
 async fn status(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {

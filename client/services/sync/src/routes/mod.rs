@@ -39,7 +39,7 @@ fn all() -> Routes<App> {
 /// Builds the router. Callers are authenticated only if this service has its own API key.
 pub fn router(app: &App) -> Router {
     let Config { api_key, rate_limit, .. } = &app.config;
-    let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), access::SYNC, *rate_limit));
+    let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), &access::SYNC, *rate_limit));
     let authorization = middleware::from_fn_with_state(callers, require_access);
     with_problems(all().into_router()).layer(authorization).with_state(app.clone())
 }

@@ -322,7 +322,7 @@ mod tests {
     #[test]
     fn every_route_has_an_access_rule() {
         let served = routes::all().mounted();
-        let table = holdfast_api::access::SYNC;
+        let table = &holdfast_api::access::SYNC;
         let listed = table.iter().map(|access| (access.method.to_owned(), access.path.to_owned()));
         assert_eq!(listed.collect::<std::collections::BTreeSet<_>>(), served);
     }

@@ -13,11 +13,11 @@ use holdfast_model::{Actor, ApiKeyView, Command, EnrolmentAction, Inventory, Ref
 use uuid::Uuid;
 
 use super::keys::{SECRET_PREFIX, check_authentication_is_on, list_keys};
-use crate::auth::{Principal, hash};
+use crate::auth::hash;
 use crate::http::App;
-use crate::http::reply::of_reply;
+use crate::http::reply::outcome;
 use crate::http::write::idempotency::Submission;
-use crate::http::write::{BufferedRequest, execute_all};
+use crate::http::write::{BufferedRequest, execute};
 
 /// The prefix of enrolment codes.
 const CODE_PREFIX: &str = "hfe_";
@@ -109,12 +109,11 @@ async fn enrol(
     action: EnrolmentAction,
     success: Response,
 ) -> Response {
-    let mut submission = Submission::with_capacity(1);
     let command = Command::Enrolment { name, action: Box::new(action) };
-    submission.push(command, "enrolments", None, Principal::of(&buffered.parts));
-    let response = execute_all(app, buffered, submission, |submitted, ended| match &submitted.replies[0] {
+    let submission = Submission::without_key(command, &buffered.parts);
+    let response = execute(app, buffered, submission, |submitted| match &submitted.replies[0] {
         reply if reply.result.is_ok() => success,
-        reply => of_reply(app, reply, ended, false),
+        _ => outcome(app, &submitted, false),
     });
     response.await
 }

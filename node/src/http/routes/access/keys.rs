@@ -1,13 +1,13 @@
 //! Handlers for `/keys`, which manages API keys, and for `/whoami`.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::State;
 use axum::http::Uri;
 use holdfast_api::routes::KeyRoute;
-use holdfast_api::{ErrorCode, KeyList, MadeApiKey, NewKey, Problem, Retire, header};
+use holdfast_api::{ErrorCode, KeyList, MadeApiKey, NewKey, Problem, header};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Actor, ApiKeyAction, Command, Inventory, SecretHash, UtcMillis};
+use holdfast_model::{Inventory, SecretHash, UtcMillis};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -15,19 +15,18 @@ use crate::auth::{Principal, hash};
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::of_reply;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
+use crate::http::reply::outcome;
+use crate::http::write::{BufferedRequest, execute, keyed};
 
 /// The prefix of generated secrets, which makes a leaked one recognizable.
 pub const SECRET_PREFIX: &str = "hfk_";
 
-/// The routes that list, create and revoke API keys, and `/whoami`.
+/// The routes that list and create API keys, and `/whoami`.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         KeyRoute::WhoAmI => endpoint(who_am_i),
         KeyRoute::List => endpoint(list),
         KeyRoute::Create => endpoint(create),
-        KeyRoute::Revoke => endpoint(revoke),
     })
 }
 
@@ -59,28 +58,18 @@ pub async fn list_keys<K: 'static, L: FnOnce() -> K + Send + 'static, B: Seriali
     page_response(app, usize::try_from(count).unwrap_or(usize::MAX), move || body(list(), now)).await
 }
 
-async fn create(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn create(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     check_authentication_is_on(&app)?;
     let body: NewKey = buffered.json()?;
     let (secret, generated) = new_secret(&buffered, body.secret_hash.as_deref())?;
     let made = MadeApiKey { name: body.name.clone(), secret: generated };
     let command = body.into_command(secret).map_err(malformed)?;
     let request = keyed(command, "keys", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, request, |submitted, ended| match &submitted.replies[0] {
+    let response = execute(&app, &buffered, request, |submitted| match &submitted.replies[0] {
         reply if reply.result.is_ok() && !reply.replayed => json(201, &made),
-        reply => of_reply(&app, reply, ended, true),
+        _ => outcome(&app, &submitted, true),
     });
     Ok(response.await)
-}
-
-async fn revoke(State(app): State<App>, Path(name): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let Retire {} = buffered.json()?;
-    let name: Actor = id(&name)?;
-    let request =
-        keyed(Command::ApiKey { name, action: ApiKeyAction::Revoke }, "keys/delete", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }
 
 /// Refuses to create a key while authentication is off, because anyone could then create one that is valid once it is turned on.

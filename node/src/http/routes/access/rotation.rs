@@ -1,11 +1,10 @@
 //! Handlers that rotate an API key and end its old secrets. The model's refusals are those of whole keys, because released programs
 //! match on them exhaustively, so the handlers explain what they mean for a secret.
 
-use axum::extract::{Path, Request, State};
-use axum::http::HeaderValue;
+use axum::extract::{Path, State};
 use axum::response::Response;
 use holdfast_api::routes::SecretRoute;
-use holdfast_api::{KeyRotation, KeySecrets, Problem, SecretExpiry, header};
+use holdfast_api::{KeyRotation, KeySecrets, Problem, SecretExpiry};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed, problem};
 use holdfast_http::{Routes, endpoint};
@@ -14,7 +13,8 @@ use holdfast_model::{Actor, Refusal, Reply};
 use super::keys::{check_authentication_is_on, new_secret};
 use crate::auth::{ADMINISTRATOR, Principal};
 use crate::http::App;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute_all, keyed};
+use crate::http::reply::marked_if_replayed;
+use crate::http::write::{BufferedRequest, execute, keyed};
 
 /// The routes for an API key's secrets.
 pub fn routes() -> Routes<App> {
@@ -24,8 +24,11 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn rotate(State(app): State<App>, Path(name): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn rotate(
+    State(app): State<App>,
+    Path(name): Path<String>,
+    buffered: BufferedRequest,
+) -> HandlerResult {
     check_authentication_is_on(&app)?;
     let name: Actor = id(&name)?;
     let body: KeyRotation = buffered.json()?;
@@ -38,19 +41,22 @@ async fn rotate(State(app): State<App>, Path(name): Path<String>, request: Reque
     }
     let command = body.into_command(name.clone(), secret).map_err(malformed)?;
     let submission = keyed(command, "keys/rotate", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, submission, |submitted, _| {
+    let response = execute(&app, &buffered, submission, |submitted| {
         respond(&app, &submitted.replies[0], name, generated, None)
     });
     Ok(response.await)
 }
 
-async fn expire(State(app): State<App>, Path(name): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn expire(
+    State(app): State<App>,
+    Path(name): Path<String>,
+    buffered: BufferedRequest,
+) -> HandlerResult {
     let name: Actor = id(&name)?;
     let body: SecretExpiry = buffered.json()?;
     let number = body.number;
     let submission = keyed(body.into_command(name.clone()), "keys/expire", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, submission, |submitted, _| {
+    let response = execute(&app, &buffered, submission, |submitted| {
         respond(&app, &submitted.replies[0], name, None, number)
     });
     Ok(response.await)
@@ -65,17 +71,14 @@ fn respond(
     number: Option<u64>,
 ) -> Response {
     let secrets = app.replica().read(|inventory| inventory.api_key_named(&name)).map(|(_, secrets)| secrets);
-    let mut response = match &reply.result {
+    let response = match &reply.result {
         Ok(_) => json(
             200,
             &KeySecrets::new(name, generated, &secrets.unwrap_or_default(), app.replica().utc_now()),
         ),
         Err(refusal) => problem(&explain(refusal, &name, secrets.is_some(), number)),
     };
-    if reply.replayed {
-        response.headers_mut().insert(header::IDEMPOTENCY_REPLAYED, HeaderValue::from_static("true"));
-    }
-    response
+    marked_if_replayed(response, reply)
 }
 
 fn explain(refusal: &Refusal, name: &Actor, key_exists: bool, number: Option<u64>) -> Problem {

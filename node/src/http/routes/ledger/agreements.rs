@@ -2,14 +2,14 @@
 
 use std::collections::HashSet;
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::routes::AgreementRoute;
 use holdfast_api::{
     AgreedRowPage, AgreementList, AgreementResult, AgreementWithdrawal, BookEntries, Problem,
 };
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed, problem};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Action, AgreedRows, AgreementQuery, Inventory, ItemId, MAX_AGREEMENT_ROWS, RunId, StoreId,
@@ -19,8 +19,9 @@ use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::unless_refused;
 use crate::http::write::idempotency::{KeyText, MAX_KEY_BYTES, Submission};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute_all, read_in_turns};
+use crate::http::write::{BufferedRequest, execute, read_in_turns};
 
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
@@ -58,8 +59,7 @@ async fn rows(State(app): State<App>, Path(run): Path<String>, uri: Uri) -> Hand
     page_response(&app, scan.items.len(), move || AgreedRowPage::from(scan)).await
 }
 
-async fn record(State(app): State<App>, Path(run): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn record(State(app): State<App>, Path(run): Path<String>, buffered: BufferedRequest) -> HandlerResult {
     let (run, body): (RunId, BookEntries) = (id(&run)?, buffered.json()?);
     let (store, occurred_at) = (&body.store_id, body.occurred_at.get());
     let items = Vec::from_iter(body.entries.iter().map(|entry| &entry.item_id));
@@ -79,7 +79,7 @@ async fn record(State(app): State<App>, Path(run): Path<String>, request: Reques
     let is_skipped = |inventory: &Inventory, item: &ItemId| {
         !agreed.contains(item) || !inventory.has_agreed(run, store, item, Some(occurred_at))
     };
-    execute(&app, &buffered, Action::Agree(found), &items, is_skipped).await
+    commit(&app, &buffered, Action::Agree(found), &items, is_skipped).await
 }
 
 async fn look_up(
@@ -97,8 +97,11 @@ async fn look_up(
     Ok(found.await?.remove(0))
 }
 
-async fn withdraw(State(app): State<App>, Path(run): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn withdraw(
+    State(app): State<App>,
+    Path(run): Path<String>,
+    buffered: BufferedRequest,
+) -> HandlerResult {
     let (run, body): (RunId, AgreementWithdrawal) = (id(&run)?, buffered.json()?);
     let items = Vec::from_iter(&body.item_ids);
     check_items(&items)?;
@@ -106,7 +109,7 @@ async fn withdraw(State(app): State<App>, Path(run): Path<String>, request: Requ
         Action::WithdrawAgreement { run, store: body.store_id.clone(), items: body.item_ids.clone() };
     let is_skipped =
         |inventory: &Inventory, item: &ItemId| inventory.has_agreed(run, &body.store_id, item, None);
-    execute(&app, &buffered, action, &items, is_skipped).await
+    commit(&app, &buffered, action, &items, is_skipped).await
 }
 
 fn check_items(items: &[&ItemId]) -> Result<(), Problem> {
@@ -125,7 +128,7 @@ fn check_items(items: &[&ItemId]) -> Result<(), Problem> {
 
 /// Commits `action`, and responds with the items that it has left as they are. It sets a state, so a retry needs no idempotency
 /// key, and one that is sent is only validated.
-async fn execute(
+async fn commit(
     app: &App,
     buffered: &BufferedRequest,
     action: Action,
@@ -133,16 +136,12 @@ async fn execute(
     is_skipped: impl Fn(&Inventory, &ItemId) -> bool,
 ) -> HandlerResult {
     KeyText::of_header(&buffered.parts, MAX_KEY_BYTES)?;
-    let mut submission = Submission::with_capacity(1);
-    submission.push(action.into(), "runs/agreements", None, Principal::of(&buffered.parts));
-    let response = execute_all(app, buffered, submission, |submitted, ended| {
-        if let Err(refusal) = &submitted.replies[0].result {
-            return problem(&ended.problem(refusal));
-        }
+    let submission = Submission::without_key(action.into(), &buffered.parts);
+    let with_skipped = |_: &_| {
         let skipped = app.replica().read(|inventory| {
             Vec::from_iter(items.iter().copied().filter(|item| is_skipped(inventory, item)).cloned())
         });
         json(200, &AgreementResult::from(skipped))
-    });
-    Ok(response.await)
+    };
+    Ok(execute(app, buffered, submission, |submitted| unless_refused(&submitted, with_skipped)).await)
 }

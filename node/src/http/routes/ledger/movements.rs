@@ -1,14 +1,13 @@
-//! Handlers that read the ledger: all records, the history of a row or an order, and a row as of an earlier sequence. Also the
-//! handler that reverses a record.
+//! Handlers that read the ledger: all records, the history of a row or an order, and a row as of an earlier sequence.
 
 use std::ops::Range;
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::Uri;
-use holdfast_api::routes::{MovementRoute, ReversalRoute};
-use holdfast_api::{ErrorCode, MovementPage, NewReversal, Problem, Run};
+use holdfast_api::routes::MovementRoute;
+use holdfast_api::{ErrorCode, MovementPage, Problem, Run};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Actor, Description, ItemId, OrderEventKind, OrderId, Reference, RowView, RunId, Seq, StoreId,
@@ -23,7 +22,6 @@ use crate::http::paging::{MAX_INDEXED_RECORDS, RECORDS_PER_TURN, SCAN_TURNS, pag
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::routes::inventory::{names, unknown_item};
 use crate::http::routes::orders::find_order;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
@@ -31,7 +29,7 @@ const MAX_SCANNED_RECORDS: usize = 100_000;
 /// The movements that reserve an order's first lines are within this many records before its first event.
 const MAX_PLACING_RECORDS: u64 = 10_000;
 
-/// The routes that list ledger records and the history of a row or an order, and that reverse a record.
+/// The routes that list ledger records and the history of a row or an order.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         MovementRoute::List => endpoint(movements),
@@ -39,17 +37,6 @@ pub fn routes() -> Routes<App> {
         MovementRoute::Order => endpoint(order_history),
         MovementRoute::Run => endpoint(run),
     })
-    .merge(Routes::of(|ReversalRoute::Reverse| endpoint(reverse)))
-}
-
-async fn reverse(State(app): State<App>, Path(seq): Path<String>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let number = seq.parse().ok().filter(|&number: &u64| number > 0);
-    let number =
-        number.ok_or_else(|| malformed(format!("seq must be a whole number from 1, got {seq:?}")))?;
-    let body: NewReversal = buffered.json()?;
-    let request = keyed(body.into_command(number), "movements/reverse", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }
 
 async fn run(State(app): State<App>, Path(run): Path<String>, uri: Uri) -> HandlerResult {

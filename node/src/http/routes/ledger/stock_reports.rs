@@ -43,7 +43,7 @@ pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         StockReportRoute::Value => endpoint(stock_value),
         StockReportRoute::Period => endpoint(period),
-        _ => endpoint(items),
+        StockReportRoute::Items => endpoint(items),
     })
 }
 

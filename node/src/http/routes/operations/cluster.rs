@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::ClusterRoute;
@@ -19,7 +19,7 @@ use super::member_address::check_client_address;
 use crate::auth::Audited;
 use crate::errors::of_admin_error;
 use crate::http::App;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, administer};
+use crate::http::write::{BufferedRequest, administer};
 
 /// How long a request waits for its snapshot. That of a large state outlasts any sensible request timeout.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3600);
@@ -98,8 +98,7 @@ fn role_name(role: Role) -> &'static str {
     }
 }
 
-async fn add(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn add(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     let body: AddMember = buffered.json()?;
     let AddMember { id, peer, http, voter } = body;
     check_client_address(&http)?;
@@ -108,50 +107,39 @@ async fn add(State(app): State<App>, request: Request) -> HandlerResult {
     Ok(administer(&app, &buffered, add, |()| json(200, &status_body(&app))).await)
 }
 
-async fn promote(State(app): State<App>, Path(id): Path<String>, request: Request) -> HandlerResult {
-    on_member(&app, &id, request, |id, left| {
-        let replica = app.replica().clone();
-        async move { replica.promote(id, left).await }
-    })
-    .await
+async fn promote(State(app): State<App>, Path(id): Path<String>, buffered: BufferedRequest) -> HandlerResult {
+    on_member(&app, &id, &buffered, |id, left| app.replica().promote(id, left)).await
 }
 
-async fn remove(State(app): State<App>, Path(id): Path<String>, request: Request) -> HandlerResult {
-    on_member(&app, &id, request, |id, left| {
-        let replica = app.replica().clone();
-        async move { replica.remove_member(id, left).await }
-    })
-    .await
+async fn remove(State(app): State<App>, Path(id): Path<String>, buffered: BufferedRequest) -> HandlerResult {
+    on_member(&app, &id, &buffered, |id, left| app.replica().remove_member(id, left)).await
 }
 
 async fn on_member<F>(
     app: &App,
     id: &str,
-    request: Request,
+    buffered: &BufferedRequest,
     change: impl Fn(u64, Duration) -> F,
 ) -> HandlerResult
 where
     F: Future<Output = Result<(), replica::AdminError>>,
 {
-    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
     let id: u64 =
         id.parse().map_err(|_| malformed(format!("a member ID must be a whole number, got {id:?}")))?;
     let is_known = app.replica().status().members.iter().any(|status| status.member.id == id);
     if !is_known {
         return Err(Problem::new(ErrorCode::UnknownMember, format!("there is no member {id}")).into());
     }
-    Ok(administer(app, &buffered, |left| change(id, left), |()| json(200, &status_body(app))).await)
+    Ok(administer(app, buffered, |left| change(id, left), |()| json(200, &status_body(app))).await)
 }
 
-async fn transfer(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn transfer(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     let body: TransferLeadership = buffered.json()?;
     let transfer = |left| app.replica().transfer_leadership(body.to, left);
     Ok(administer(&app, &buffered, transfer, |()| json(200, &status_body(&app))).await)
 }
 
-async fn raise_model_version(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn raise_model_version(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     let body: RaiseModelVersion = buffered.json()?;
     let raise = |left| app.replica().raise_model_version(body.to, left);
     Ok(administer(&app, &buffered, raise, |()| json(200, &status_body(&app))).await)

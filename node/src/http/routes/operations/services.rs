@@ -1,6 +1,6 @@
 //! The routes with which services report to this node, and operators forget a retired one.
 
-use axum::extract::{Path, Request, State};
+use axum::extract::{Path, State};
 use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::ServiceRoute;
@@ -11,7 +11,7 @@ use holdfast_http::{Routes, endpoint};
 use crate::auth::{Audited, Credential, Principal};
 use crate::blocking::blocking;
 use crate::http::App;
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES};
+use crate::http::write::BufferedRequest;
 
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
@@ -21,8 +21,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn report(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn report(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     let report: ServiceReport = buffered.json()?;
     let mut record = report.into_record(now_ms(&app)).map_err(malformed)?;
     if let Some(Credential::ApiKey(secret)) = Principal::of(&buffered.parts).map(|caller| &caller.credential)

@@ -1,23 +1,23 @@
-//! Handlers for the replicated settings (`/config`) and for trimming the ledger.
+//! Handlers for the replicated settings (`/config`).
 
-use axum::extract::{Request, State};
+use axum::extract::State;
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
-use holdfast_api::{Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, TrimLedger, settings};
+use holdfast_api::{Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, settings};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, ConfigChange, Inventory, LOWEST_SERVED_VERSION, Seq, Setting};
+use holdfast_model::{Command, ConfigChange, Inventory, LOWEST_SERVED_VERSION, Setting};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::reply::outcome;
+use crate::http::write::{BufferedRequest, execute, keyed};
 
-/// The routes that read and change the replicated settings, and the route that trims the ledger.
+/// The routes that read and change the replicated settings.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         SettingsRoute::Get => endpoint(config),
         SettingsRoute::Configure => endpoint(configure),
-        SettingsRoute::TrimLedger => endpoint(trim),
     })
 }
 
@@ -28,8 +28,7 @@ async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &settings))
 }
 
-async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+async fn configure(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
     let mut members: Members = buffered.json()?;
     let flags = (take_flag(&mut members, REQUIRE_KNOWN_STORES)?, take_flag(&mut members, RECEIPT_NOTICES)?);
     let settings: Settings = match flags {
@@ -43,7 +42,7 @@ async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
     let command = Command::Configure { changes };
     let command = command.with_tagged(|tagged| (tagged.require_known_stores, tagged.receipt_notices) = flags);
     let request = keyed(command, "config", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
+    Ok(execute(&app, &buffered, request, |submitted| outcome(&app, &submitted, false)).await)
 }
 
 type Members = serde_json::Map<String, serde_json::Value>;
@@ -77,11 +76,4 @@ fn changes(body: &Settings) -> Result<Vec<ConfigChange>, Problem> {
         Ok(ConfigChange { setting, value })
     };
     body.iter().map(change).collect()
-}
-
-async fn trim(State(app): State<App>, request: Request) -> HandlerResult {
-    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: TrimLedger = buffered.json()?;
-    let request = keyed(Command::TrimLedger { before: Seq(body.before) }, "ledger/trim", &buffered.parts)?;
-    Ok(execute(&app, &buffered, request, false).await)
 }

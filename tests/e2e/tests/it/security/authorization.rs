@@ -390,11 +390,11 @@ async fn every_route_allows_only_authorized_callers() {
         of_order.check_route(access).await;
     }
     let of_sync = AccessTable { service: "sync", http: sync.http(), callers: &callers };
-    for access in SYNC {
+    for access in SYNC.iter() {
         of_sync.check_route(access).await;
     }
     let of_node = AccessTable { service: "node", http: admin.clone(), callers: &callers };
-    for access in NODE {
+    for access in NODE.iter() {
         of_node.check_route(access).await;
     }
     // A path without an access rule is denied by default: only an administrator gets 404 for it.

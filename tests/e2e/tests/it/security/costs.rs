@@ -58,7 +58,7 @@ async fn no_route_shows_a_cost_to_a_role_without_costs() {
     let flags = ["--api-key-file", file.path().to_str().unwrap()];
     let (order, sync) = (OrderService::start(&cluster, &flags).await, Sync::start(&cluster, &flags).await);
     let of_order = routes_of_order(&order.http()).await;
-    let services = [(admin.clone(), NODE), (sync.http(), SYNC), (order.http(), &of_order[..])];
+    let services = [(admin.clone(), &NODE[..]), (sync.http(), &SYNC[..]), (order.http(), &of_order[..])];
     let is_read = |access: &Access| access.method == "GET";
 
     let with_costs = BTreeSet::from([

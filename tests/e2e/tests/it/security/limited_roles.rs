@@ -88,7 +88,7 @@ async fn each_limited_role_reaches_only_its_routes_on_every_service() {
     let flags = ["--api-key-file", file.path().to_str().unwrap()];
     let (order, sync) = (OrderService::start(&cluster, &flags).await, Sync::start(&cluster, &flags).await);
     let of_order = routes_of_order(&order.http()).await;
-    let services = [(cluster.http(0), NODE), (sync.http(), SYNC), (order.http(), &of_order[..])];
+    let services = [(cluster.http(0), &NODE[..]), (sync.http(), &SYNC[..]), (order.http(), &of_order[..])];
     let mut wrong = BTreeSet::new();
     for (role, listed) in [("browse", BROWSE), ("till", TILL), ("floor", FLOOR)] {
         let secret = key(&admin, role, &[role], None).await;

@@ -333,7 +333,9 @@ fn one_unit() -> Quantity {
 
 fn reservation() -> Reserve {
     let ttl_seconds = Some(TTL_SECONDS);
-    Reserve { qty: one_unit(), ttl_seconds, hold_id: None, owner: None, allow_partial: false }
+    let mut body = Reserve::new(one_unit());
+    body.ttl_seconds = ttl_seconds;
+    body
 }
 
 fn without_key(command: Command) -> BatchCommand {
