@@ -5,6 +5,7 @@ mod audit;
 mod fulfillment_limits;
 mod large_groups;
 mod late_counts;
+mod layers;
 mod limits;
 mod lists;
 mod look_alike_stores;
