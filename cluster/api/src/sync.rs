@@ -21,7 +21,6 @@ families! {
         Enable: ("POST", "/stores/{storeId}/subscriptions/{subscriptionId}/enable", ADMIN, Named),
     }
     /// The route with which the sync service creates a subscription from the same request as a node.
-    #[non_exhaustive]
     SubscribeRoute {
         Subscribe: ("POST", "/subscriptions", ADMIN, Named),
     }

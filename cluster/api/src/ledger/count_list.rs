@@ -8,7 +8,6 @@ use crate::wire::route::{READ, families};
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
     /// The route that lists the rows that a store should count first.
-    #[non_exhaustive]
     CountListRoute {
         Get: ("GET", "/stores/{storeId}/count-list", READ, Named),
     }

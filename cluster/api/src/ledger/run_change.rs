@@ -9,7 +9,6 @@ use crate::wire::route::{READ, families};
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
     /// The route that lists a run's changes of settings and of the catalog.
-    #[non_exhaustive]
     RunChangeRoute {
         List: ("GET", "/runs/{runId}/changes", READ, LookedUp),
     }

@@ -34,7 +34,7 @@ pub fn routes() -> Routes<App> {
         WebhookRoute::Unsubscribe => endpoint(unsubscribe),
         WebhookRoute::Enable => endpoint(enable),
     })
-    .merge(Routes::of(|_: SubscribeRoute| endpoint(subscribe_as_on_node)))
+    .merge(Routes::of(|SubscribeRoute::Subscribe| endpoint(subscribe_as_on_node)))
 }
 
 /// A request to create a subscription or rotate its secret.

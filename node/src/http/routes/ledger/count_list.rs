@@ -24,7 +24,7 @@ use crate::report::{CountListQuery, LedgerSource};
 const MIN_DEFAULT_ROWS: usize = 10;
 
 pub fn routes() -> Routes<App> {
-    Routes::of(|_: CountListRoute| endpoint(count_list))
+    Routes::of(|CountListRoute::Get| endpoint(count_list))
 }
 
 async fn count_list(

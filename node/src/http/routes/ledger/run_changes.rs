@@ -15,7 +15,7 @@ use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
 
 pub fn routes() -> Routes<App> {
-    Routes::of(|_: RunChangeRoute| endpoint(list))
+    Routes::of(|RunChangeRoute::List| endpoint(list))
 }
 
 async fn list(
