@@ -1,4 +1,4 @@
-//! Gives an agreement's entry its movement once something depends on it.
+//! An *agreement* records the rows that matched an import. Each has an *entry* there: a count that changed nothing and has no movement.
 //!
 //! > While an entry has no movement, taking it away changes no balance.
 //!
@@ -13,7 +13,8 @@ use crate::tables::{RowSlot, Undo};
 use crate::{Cause, Inventory, MovementKind, UtcMillis};
 
 impl Inventory {
-    /// Materialises the entry that a late fact of this time falls before, unless a count with a movement comes first.
+    /// Books the first agreement entry at or after `time`, because it absorbs a late fact of that time and the ledger must show why. Does
+    /// nothing if the row's latest booked count lies between the two, because that count absorbs the fact instead.
     #[inline]
     pub(super) fn materialise_for_late_fact(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
         let Some(agreed_at) = self.first_agreed_from(ix.slot(), time) else { return };
@@ -24,7 +25,8 @@ impl Inventory {
         }
     }
 
-    /// Like [`Self::materialise_for_late_fact`]. A count replaces an entry of its own time, so the next entry then depends on it too.
+    /// Like [`Self::materialise_for_late_fact`], for a late count. It replaces an entry of its own time, so both that and the next are
+    /// booked.
     pub(crate) fn materialise_for_late_count(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
         if self.first_agreed_from(ix.slot(), time) == Some(time) {
             self.materialise_from(step, ix, time);
@@ -32,17 +34,16 @@ impl Inventory {
         self.materialise_for_late_fact(step, ix, time);
     }
 
-    /// Materialises the row's first entry at or after `time`. Others of the same time go with it, so that the ledger keeps their order.
+    /// Books the row's first agreement entry at or after `time`, and any others of the same time, so that the ledger keeps their order.
     pub(crate) fn materialise_from(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
         let Some(agreed_at) = self.first_agreed_from(ix.slot(), time) else { return };
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::AgreedCountStaysUnbooked) {
             return;
         }
-        let places = self.agreements_of_row(ix.slot());
-        for place in
-            Vec::from_iter(places.filter(|&it| self.agreements.get(it).terms.occurred_at == agreed_at))
-        {
+        let is_same_time =
+            |&place: &AgreementPlace| self.agreements.get(place).terms.occurred_at == agreed_at;
+        for place in Vec::from_iter(self.agreements_of_row(ix.slot()).filter(is_same_time)) {
             self.materialise(step, ix, place);
         }
     }
@@ -54,6 +55,7 @@ impl Inventory {
         }
     }
 
+    /// The time of the row's first agreement entry at or after `time`.
     #[inline]
     fn first_agreed_from(&self, ix: RowSlot, time: UtcMillis) -> Option<UtcMillis> {
         let newest = self.agreements.of_store(self.rows.get(ix).store).last()?;
@@ -65,6 +67,7 @@ impl Inventory {
             .find(|&at| at >= time)
     }
 
+    /// Replaces the row's entry in the agreement at `place` with a `Counted` movement of 0 units that has the entry's time, run and actor.
     fn materialise(&mut self, step: &mut Step, ix: LiveRow, place: AgreementPlace) {
         let agreement = self.agreements.get(place);
         let (run, time, actor) = (agreement.run, agreement.count_time(), agreement.terms.actor.clone());
@@ -88,6 +91,7 @@ impl Inventory {
         }
     }
 
+    /// Removes the row's entry from the agreement at `place`, with an undo record.
     fn leave_agreement(&mut self, ix: RowSlot, place: AgreementPlace) {
         let ordinal = self.rows.ordinal(ix);
         self.undo.push(|| Undo::AgreedRow(place, ordinal));

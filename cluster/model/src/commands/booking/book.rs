@@ -11,27 +11,25 @@ use crate::{
     Seq, TaggedMovement,
 };
 
+/// The kind, quantity and cause of a movement.
+type Booking = (MovementKind, i64, Cause);
+
 impl Inventory {
-    /// Changes a row as a movement of this kind and quantity does, and appends the movement to the entry's output.
-    pub(crate) fn book(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: LiveRow,
-        what: (MovementKind, i64, Cause),
-    ) {
-        self.book_with(step, by, ix, what, |_, _| {});
+    /// Applies a movement to a row's balances, and appends the movement to the entry's ledger records.
+    pub(crate) fn book(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, booking: Booking) {
+        self.book_with(step, by, ix, booking, |_, _| {});
     }
 
-    /// Like `book`, with a further `change` that the movement's kind does not imply.
+    /// Like [`Self::book`], but also applies `change` to the row. It updates the digest, the undo log and the indexes with the row.
     pub(crate) fn book_with(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: LiveRow,
-        (kind, qty, cause): (MovementKind, i64, Cause),
+        (kind, qty, cause): Booking,
         change: impl FnOnce(&mut Row, &mut RowExtra),
     ) {
+        use MovementKind::{Counted, Received, Reversed, TransferIn};
         let (ix, seq) = (ix.slot(), self.clock.last_seq.next());
         #[cfg(feature = "planted-bugs")]
         let seq = match crate::planted::is(crate::planted::Bug::SkippedSequence) && seq.0.is_multiple_of(40) {
@@ -53,6 +51,7 @@ impl Inventory {
         if available_before.min(row.available) < 0 {
             self.oversold.changed.insert(ix);
         }
+        // Pre-ordered units never exceed the row's shortage, so a movement that reduces the shortage supplies some of them.
         let supplied = extra.preordered.saturating_sub(row.shortage());
         extra.preordered -= supplied;
         row.version += 1;
@@ -93,22 +92,9 @@ impl Inventory {
             let extension = promises.map(|promises| {
                 Box::new(MovementExtension { promises, supplied, planned_buffer, ..Default::default() })
             });
-            Box::new(MovementDetail {
-                committed,
-                blocked,
-                low_stock_at,
-                extension,
-                ..MovementDetail::default()
-            })
+            Box::new(MovementDetail { committed, blocked, low_stock_at, extension, ..Default::default() })
         });
-        if matches!(
-            kind,
-            MovementKind::Received
-                | MovementKind::TransferIn
-                | MovementKind::Reversed
-                | MovementKind::Counted
-        ) && self.rules().filed_reports
-        {
+        if matches!(kind, Received | TransferIn | Reversed | Counted) && self.rules().filed_reports {
             let change = ArrivalChange::Movement { record: step.records.len(), reporter: by.reporter };
             step.arrival_changes.push((ix, change));
         }
@@ -161,7 +147,7 @@ impl Inventory {
         self.sums.stock = self.sums.stock.wrapping_sub(old.digest(names)).wrapping_add(extra.digest(names));
     }
 
-    /// Refuses a movement of free goods that would take a total of its row beyond the limit.
+    /// Refuses a movement of unreserved units that would take a balance or a lifetime total of its row beyond `MAX_TOTAL`.
     pub(crate) fn check_bookable(&self, ix: RowSlot, kind: MovementKind, qty: i64) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (delta, total) = match kind {
@@ -185,7 +171,7 @@ impl Inventory {
         }
     }
 
-    /// Sets tagged fields of the movement that was just booked.
+    /// Sets optional (tagged) fields of the movement that was just booked. Movements have none before model version 8.
     pub(crate) fn tag_last(&self, step: &mut Step, change: impl FnOnce(&mut TaggedMovement)) {
         if self.rules().linked_movements {
             step.change_last_movement(|movement| change(movement.tagged_mut()));
@@ -193,6 +179,7 @@ impl Inventory {
     }
 }
 
+/// Changes a row's balances (first match) and its lifetime totals (second match) for a movement of `qty` units.
 #[inline]
 fn apply_movement(row: &mut Row, extra: &mut RowExtra, kind: MovementKind, qty: i64) {
     use MovementKind as Kind;

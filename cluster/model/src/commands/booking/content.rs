@@ -1,4 +1,4 @@
-//! The content hashes by which a retry is told from a reuse of its id. Records store them, so each is a storage format.
+//! The content hashes that distinguish a retry from another request with the same id. Records store them, so each is a storage format.
 //!
 //! They cover what the caller sent, except for ids that a node may have generated. A retry is therefore recognised whatever the stock,
 //! the catalog and the settings are by then.
@@ -32,6 +32,7 @@ pub enum LineOrder {
 }
 
 impl LineOrder {
+    /// Returns `lines` in this order. They are copied only if they need sorting.
     #[inline]
     pub fn of<L: Sortable>(self, lines: &[L]) -> Cow<'_, [L]> {
         let mut lines = Cow::Borrowed(lines);
@@ -48,7 +49,6 @@ impl Content for u64 {
     }
 }
 
-/// The hash of a value's encoding.
 pub fn content_hash(request: &impl Serialize) -> u64 {
     xxh3_64(&codec::encode(request))
 }
@@ -77,14 +77,14 @@ impl Sortable for SourcedLine {
 }
 
 impl Inventory {
-    /// The hash to store for a request.
+    /// The content hash to store with the record that `request` creates. It covers the request as sent, before any merge renamed its items.
     #[inline]
     pub(crate) fn content(&self, request: &impl Content) -> u64 {
         let order = if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent };
         request.sent_hash().unwrap_or_else(|| request.hash(order))
     }
 
-    /// Whether a request repeats the one that stored the hash `known`, perhaps under older rules.
+    /// Whether `request` matches the stored hash `known`. Before model version 7, a hash covered the lines in the order as sent.
     pub(crate) fn has_content(&self, known: u64, request: &impl Content) -> bool {
         known == self.content(request) || known == request.hash(LineOrder::AsSent)
     }

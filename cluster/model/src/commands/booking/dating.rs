@@ -1,7 +1,7 @@
-//! Places the movements of a command in their rows' timelines, so that the rule in `facts` holds for every command that moves goods.
+//! Records when a command's movements occurred, so that the rule in `rows::facts` holds for every command that moves goods.
 //!
-//! A handler books its movements as usual. They are dated afterwards, and each that the row's latest count already includes is
-//! cancelled by a correction.
+//! A handler books its movements as usual, and they are dated afterwards. If the row's latest count already includes one, a correction
+//! cancels it. For example, a count finds 7 at 10:00, and a sale of 3 from 09:00 arrives later: `Sold` 3 and `Counted` +3 leave 7.
 
 use super::live_row::LiveRow;
 use crate::commands::{Attribution, Step};
@@ -12,7 +12,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
+    /// Dates the movements in `step.records[first..]` that changed on hand. A time in the future is replaced by the commit time.
     pub(crate) fn date_movements(
         &mut self,
         step: &mut Step,
@@ -24,7 +24,7 @@ impl Inventory {
         self.date_movements_at(step, first, event, occurred_at);
     }
 
-    /// Like [`Self::date_movements`], for a time that has been accepted. It stands even if the clock has stepped back since.
+    /// Like [`Self::date_movements`], for a time that was validated earlier. It is used even if the clock has stepped back since.
     pub(crate) fn date_movements_at(
         &mut self,
         step: &mut Step,
@@ -54,17 +54,14 @@ impl Inventory {
             let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
             self.note_change(ix.slot(), seq, time, delta);
             if is_counted {
-                let by = Attribution {
-                    actor: actor.as_ref(),
-                    reference: reference.as_ref(),
-                    ..Attribution::default()
-                };
+                let (actor, reference) = (actor.as_ref(), reference.as_ref());
+                let by = Attribution { actor, reference, ..Attribution::default() };
                 self.cancel_counted_movement(step, by, (ix, seq), delta, time);
             }
         }
     }
 
-    /// The event and time for the next movement of row `ix`. Call it before [`Self::note_change`].
+    /// Builds the cause of a dated movement of row `ix`. It includes the row's newest stated time, so call it before [`Self::note_change`].
     pub(crate) fn fact_cause(
         &self,
         ix: RowSlot,
@@ -80,7 +77,7 @@ impl Inventory {
         self.latest_count(ix).is_some_and(|count| time <= count.utc(self.clock.utc()))
     }
 
-    /// Records that movement `seq` changed the goods of row `ix` at a stated time.
+    /// Adds movement `seq`, which changed on hand by `delta` at `time`, to the row's timeline, from which a late count is placed.
     pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
         debug_assert!(delta != 0, "the timeline has only changes of goods");
         debug_assert!(seq.0 <= self.rows.get(ix).last_seq, "a movement is booked before it is dated");
@@ -89,8 +86,8 @@ impl Inventory {
         self.timeline.push_change(&mut self.sums.keys, row, seq, time, delta);
     }
 
-    /// Books the correction for a change of `delta` that occurred at `time`, and that the row's latest count already includes. The
-    /// change cannot be refused any more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
+    /// Books a correction of `-delta` for the row's latest movement, which occurred at `time` and which the latest count already includes.
+    /// It is too late to refuse, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is skipped until the next count.
     pub(crate) fn cancel_counted(
         &mut self,
         step: &mut Step,
@@ -112,10 +109,8 @@ impl Inventory {
         time: UtcMillis,
     ) {
         self.materialise_for_late_fact(step, ix, time);
-        if self
-            .check_overflow(ix.slot(), -delta, (self.rows.get(ix.slot()).counted - delta).unsigned_abs())
-            .is_ok()
-        {
+        let counted_total = (self.rows.get(ix.slot()).counted - delta).unsigned_abs();
+        if self.check_overflow(ix.slot(), -delta, counted_total).is_ok() {
             let reason = Reason::new(ALREADY_COUNTED).ok();
             let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::AlreadyCounted), ..by };
             self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
@@ -124,8 +119,8 @@ impl Inventory {
         }
     }
 
-    /// Follows the correction that has just cancelled movement `seq`. That movement brought no goods after all, so the promises that
-    /// it seemed to supply rest on deliveries again.
+    /// Marks units as pre-ordered again after a correction has cancelled movement `seq`. That movement seemed to supply them, but it added
+    /// no stock after all, so they still wait for a delivery.
     fn restore_preorders(&mut self, step: &mut Step, row: RowSlot, seq: Seq) {
         let booked =
             step.records.iter().rev().find(|record| record.seq() <= seq).filter(|record| record.seq() == seq);
@@ -142,7 +137,8 @@ impl Inventory {
         }
     }
 
-    /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
+    /// Stores the time of the row's latest count after a count was booked or withdrawn. If that time stays the same, `idle_counts` records
+    /// the current sequence number, so that a concurrent ledger look-up by the leader can be recognised as stale.
     pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
         let time = time.map(|time| self.not_in_future(time));
         if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
@@ -156,7 +152,7 @@ impl Inventory {
         self.timeline.set_latest_count(&mut self.sums.keys, row, time);
     }
 
-    /// A count that is about to become its row's latest, dated now if its own time is in the future.
+    /// Returns `count`, redated to the present if it is in the future, where it would absorb every sale until its time came.
     fn not_in_future(&self, count: CountTime) -> CountTime {
         if self.rules().clock_corrections && self.is_in_future(count) {
             self.redated(count, self.clock.utc().0)
@@ -165,13 +161,14 @@ impl Inventory {
         }
     }
 
+    /// Whether a count's time is further in the future than clock skew can explain, which means that a clock was wrong.
     pub(crate) fn is_in_future(&self, count: CountTime) -> bool {
         self.is_ahead(count.recorded_utc())
     }
 
+    /// Returns `count` with the UTC time `estimate`. A count that is dated by its commit gets its UTC time from cluster time instead.
     pub(crate) fn redated(&self, mut count: CountTime, estimate: UtcMillis) -> CountTime {
         match &mut count {
-            // Cluster time was never wrong, so this needs no estimate.
             CountTime::Committed { at, at_utc, .. } => *at_utc = at.to_utc(self.clock.utc().1),
             CountTime::Stated(at) | CountTime::Placed { at, .. } | CountTime::Seen { at, .. } => {
                 *at = estimate;

@@ -24,6 +24,7 @@ impl Inventory {
         self.clock.last_number
     }
 
+    /// Stores a new dead letter under the next creation number, unless it exceeds a limit.
     fn insert_letter(&mut self, letter: DeadLetter) -> Decision {
         let limit_bytes = self.config.max_dead_letter_bytes;
         if letter.body.as_bytes().len() as u64 > limit_bytes {
@@ -37,6 +38,7 @@ impl Inventory {
         Ok(Success::applied(Outcome::DeadLetter(id)))
     }
 
+    /// Refuses a letter if its category (see [`crate::LetterRoom`]) has reached its limit on letters or on bytes.
     fn check_letter_room(&self, letter: &DeadLetter) -> Result<(), Refusal> {
         if self.has_room_for_letter(self.letter_room(&letter.summary()), letter.bytes()) {
             return Ok(());
@@ -54,7 +56,7 @@ impl Inventory {
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.
+    /// Stores the UTC time of each dead letter from before model version 7. A time that is derived shifts with the clock's offset.
     pub(crate) fn pin_letter_times(&mut self) {
         let (_, offset_ms) = self.clock.utc();
         let slots: Vec<u32> =
@@ -90,7 +92,7 @@ impl Inventory {
         Ok(Success::applied(Outcome::DeadLetter(new.id)))
     }
 
-    /// Deletes a dead letter. If it has a refused event, that books nothing if its store sends it again, as after a void.
+    /// Deletes a dead letter. If it contains a refused store event, that event is marked as voided, so that a resend books nothing.
     pub(crate) fn remove_letter(&mut self, step: &Step, id: DeadLetterId) -> Decision {
         if let Some(event) = self.discarded_event(id)
             && self.known_event(step, event).is_none()

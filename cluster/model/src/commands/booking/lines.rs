@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use smallvec::SmallVec;
 
+use super::units::row_of;
 use crate::tables::RowSlot;
 use crate::{Inventory, Line, MAX_TOTAL, Quantity, Refusal, RowKey};
 
@@ -24,12 +25,8 @@ pub struct MergedLine<'a> {
 
 impl MergedLine<'_> {
     pub fn key(&self) -> RowKey {
-        key_of(self.line)
+        row_of(self.line)
     }
-}
-
-fn key_of(line: &Line) -> RowKey {
-    RowKey { store: line.store.clone(), item: line.item.clone() }
 }
 
 /// `line` with another quantity, or `None` if that is 0.
@@ -65,7 +62,7 @@ pub fn merge_lines(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
         // Both operands fit in 53 bits, so the sum cannot overflow.
         merged[place].qty += line.qty.get();
         if merged[place].qty > MAX_TOTAL {
-            return Err(Refusal::QuantityOutOfRange { row: Some(key_of(line)) });
+            return Err(Refusal::QuantityOutOfRange { row: Some(row_of(line)) });
         }
     }
     Ok(merged)
@@ -80,6 +77,7 @@ impl Inventory {
         if lines.iter().zip(&rows).all(|(merged, &row)| self.is_row_of(row, merged.line)) {
             return Some(rows);
         }
+        // `glance_row` compares only hashes, and a collision has returned another row.
         lines.iter().map(|merged| self.find_row(&merged.line.store, &merged.line.item)).collect()
     }
 

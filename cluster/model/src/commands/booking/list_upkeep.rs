@@ -3,7 +3,7 @@
 use crate::Inventory;
 
 impl Inventory {
-    /// Holds come first, because an order is listed by the lines of its hold, and an oversold row by the orders on it.
+    /// Reindexes the changed records. The order matters: a changed hold marks its order as changed, and an order marks its oversold rows.
     pub(crate) fn update_lists(&mut self) {
         while let Some(ix) = self.holds.lists.changed.pop() {
             let hold = self.holds.slot(ix).filter(|hold| !hold.is_cart());
@@ -15,10 +15,8 @@ impl Inventory {
         }
         while let Some(ix) = self.orders.lists.changed.pop() {
             self.sums.orders = self.orders.rehash(ix);
-            let found = self
-                .orders
-                .slot(ix)
-                .and_then(|order| Some((order, self.holds.get(self.holds.find(order.hold)?))));
+            let order = self.orders.slot(ix);
+            let found = order.and_then(|order| Some((order, self.holds.get(self.holds.find(order.hold)?))));
             for (row, _) in found.iter().flat_map(|(_, hold)| hold.reserved_lines()) {
                 if self.rows.get(row).available < 0 {
                     self.oversold.changed.insert(row);

@@ -1,5 +1,6 @@
-//! The handle that booking takes. Holds and transfers keep the slots of their rows, and a slot outlives its row.
+//! [`LiveRow`] proves that a row exists, and booking requires one. A bare slot does not, because holds and transfers outlive removed rows.
 
+use super::terms::check_expected_version;
 use crate::commands::{Attribution, RowName, Step};
 use crate::tables::rows::spread;
 use crate::tables::{RowSlot, Undo, signed};
@@ -14,7 +15,7 @@ impl LiveRow {
         self.0
     }
 
-    /// A removed row onto which model version 7 books units, and from which the repair takes them.
+    /// Wraps a removed row without a check. Only the replay of model version 7, which books units onto such rows, and its repair need this.
     pub const fn stranded(slot: RowSlot) -> Self {
         Self(slot)
     }
@@ -44,7 +45,7 @@ impl Inventory {
         self.find_live_row(name.store, name.item).unwrap_or_else(|| self.create_row(step, by, name, 0))
     }
 
-    /// The row in a slot that a hold or a transfer has kept. If it has been removed since, it is created again.
+    /// The row in a slot that a hold or a transfer refers to. A removed row is created again, so that units can return to it.
     #[inline]
     pub(crate) fn kept_row(&mut self, step: &mut Step, by: Attribution<'_>, slot: RowSlot) -> LiveRow {
         match self.live_row(slot) {
@@ -57,6 +58,7 @@ impl Inventory {
         }
     }
 
+    /// Creates a row with `opening` units on hand and books its `Created` movement. A row that was removed gets its old slot back.
     pub(crate) fn create_row(
         &mut self,
         step: &mut Step,
@@ -80,12 +82,7 @@ impl Inventory {
     }
 
     pub(crate) fn check_version(&self, ix: RowSlot, expected: Option<u64>) -> Result<(), Refusal> {
-        let current_version = self.rows.get(ix).version.get();
-        match expected {
-            Some(expected) if expected != current_version => {
-                Err(Refusal::VersionConflict { current_version })
-            }
-            _ => Ok(()),
-        }
+        let current = self.rows.get(ix).version.get();
+        expected.map_or(Ok(()), |expected| check_expected_version(Some(current), expected))
     }
 }

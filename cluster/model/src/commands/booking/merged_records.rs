@@ -1,5 +1,5 @@
-//! Points holds, orders and transfers at the row that has taken over from a merged one. A merge does that for open units. Any other
-//! record may be archived by then, and follows when a command next changes it.
+//! *Repoints* holds, orders and transfers from the row of a merged item to the row that replaces it. The merge itself repoints records with
+//! open units. Any other record may be archived by then, so it is repointed when a command next changes it.
 
 use crate::tables::{Hold, HoldLine, HoldSlot, Order, OrderSlot, RowSlot, Transfer, TransferSlot};
 use crate::{ArchiveId, Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
@@ -12,8 +12,8 @@ pub enum RecordCopy {
 }
 
 impl Inventory {
-    /// Runs `rule` while `records` refer to the rows that merges have moved their goods to. Those that it does not change get their
-    /// old rows back, so that a refusal or a retry leaves the state as it was.
+    /// Repoints `records` to their merged rows and runs `rule`. Afterwards it restores each record that `rule` did not change, because a
+    /// refusal or a retry must leave the state as it was.
     pub(crate) fn with_merged_records<T>(
         &mut self,
         records: Vec<ArchiveId>,
@@ -41,6 +41,7 @@ impl Inventory {
         result
     }
 
+    /// Copies a hold, order or transfer that is in memory, to compare or restore it later.
     fn copy_record(&self, id: ArchiveId) -> Option<RecordCopy> {
         let ix = match id {
             ArchiveId::Hold(hold) => self.holds.find(hold)?,
@@ -55,13 +56,15 @@ impl Inventory {
         Some(RecordCopy::Hold(ix, self.holds.get(ix).clone(), order))
     }
 
-    /// Returns the record as it was, if it has a merged row.
+    /// Repoints a record from its merged rows to their replacements. Returns a copy from before that, or `None` if it has no merged row.
     pub(crate) fn repoint_record(&mut self, id: ArchiveId) -> Option<RecordCopy> {
         let before = self.copy_record(id)?;
         let moved = |old: RowSlot| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
         let moves: Vec<_> = match &before {
             RecordCopy::Hold(_, hold, _) => hold.lines.iter().filter_map(|line| moved(line.row)).collect(),
-            RecordCopy::Transfer(_, it) => [it.from, it.to].into_iter().filter_map(moved).collect(),
+            RecordCopy::Transfer(_, transfer) => {
+                [transfer.from, transfer.to].into_iter().filter_map(moved).collect()
+            }
         };
         for &(old, new) in &moves {
             match before {
@@ -73,21 +76,21 @@ impl Inventory {
         (!moves.is_empty()).then_some(before)
     }
 
+    /// Replaces row `old` with row `new` as the source or destination of a transfer.
     pub(crate) fn repoint_transfer(&mut self, ix: TransferSlot, old: RowSlot, new: RowSlot) {
         self.change_transfer(ix, |transfer| {
-            [&mut transfer.from, &mut transfer.to]
-                .into_iter()
-                .filter(|end| **end == old)
-                .for_each(|end| *end = new);
+            let ends = [&mut transfer.from, &mut transfer.to];
+            ends.into_iter().filter(|end| **end == old).for_each(|end| *end = new);
         });
     }
 
-    /// Whether the lines of a hold on the two rows fit into one.
+    /// Whether a hold's lines on rows `old` and `new` can be combined without exceeding `MAX_TOTAL`.
     pub(crate) fn can_repoint(&self, ix: HoldSlot, old: RowSlot, new: RowSlot) -> bool {
         let lines = self.holds.get(ix).lines.iter().filter(|line| [old, new].contains(&line.row));
         lines.map(|line| line.requested).sum::<u64>() <= MAX_TOTAL
     }
 
+    /// Moves a hold's line from row `old` to row `new`, adding it to any line there, and renames the item in the records of its order.
     pub(crate) fn repoint_hold(&mut self, ix: HoldSlot, old: RowSlot, new: RowSlot) {
         debug_assert!(old != new && self.can_repoint(ix, old, new), "the merged line is within the limit");
         debug_assert_eq!(
@@ -123,7 +126,7 @@ impl Inventory {
     }
 }
 
-/// The lists that must agree with the order's hold. Edits are only a history.
+/// The order's fulfilled, refunded, returned, cancelled and picked lines. They must name the same items as its hold, unlike its edits.
 fn recorded_lines(order: &mut Order) -> impl Iterator<Item = &mut Vec<Line>> {
     let of_detail = order.detail.iter_mut().flat_map(|detail| {
         let fulfilled = detail.fulfillments.iter_mut().map(|part| &mut part.lines);
@@ -136,7 +139,7 @@ fn recorded_lines(order: &mut Order) -> impl Iterator<Item = &mut Vec<Line>> {
     }))
 }
 
-/// Replaces the lines of both items in the store with one line of `new`.
+/// Replaces the lines for item `old` and item `new` in the store of `old` with one line for `new` that has their total quantity.
 fn rename(lines: &mut Vec<Line>, old: &RowKey, new: &ItemId) {
     let is_merged = |line: &Line| line.store == old.store && [&old.item, new].contains(&&line.item);
     let Some(position) = lines.iter().position(is_merged) else { return };

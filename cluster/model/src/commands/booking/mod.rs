@@ -1,4 +1,4 @@
-//! What every rule uses to change the state and to report its result.
+//! The mutations and result types that all commands share. To *book* a movement is to apply it to its row and append it to the ledger.
 
 mod agreed_counts;
 pub mod book;

@@ -1,4 +1,4 @@
-//! Notices: the dead letters that tell a person of something which was booked and needs a decision.
+//! A *notice* is a dead letter that tells an operator about something that was booked and needs a decision.
 
 use super::letters::NewLetter;
 use crate::commands::Step;
@@ -27,7 +27,7 @@ pub fn cause_about(code: &'static str, item: &ItemId) -> LetterCause {
     LetterCause { item: Some(item.clone()), ..notice_cause(code) }
 }
 
-/// Raises a notice about an item. `body` gets its code and the item.
+/// Queues a notice about an item, which is stored when the command ends. The cause's code and item are added to the JSON `body`.
 pub fn raise(
     step: &mut Step,
     id: DeadLetterId,
@@ -45,7 +45,7 @@ pub fn raise(
 }
 
 impl Inventory {
-    /// Ends a command or an atomic batch that can no longer be rolled back.
+    /// Sets the stock signals and stores the notices of a command or an atomic batch, once it can no longer be rolled back.
     #[inline]
     pub(crate) fn end_command(&mut self, step: &mut Step) {
         step.mark_signals();
@@ -54,6 +54,7 @@ impl Inventory {
         }
     }
 
+    /// Stores or deletes the dead letters for the notices that the command has queued.
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
         for notice in std::mem::take(&mut step.notices) {
@@ -72,6 +73,7 @@ impl Inventory {
         }
     }
 
+    /// Counts a notice that was lost to a limit, and records when, so that operators can see the loss.
     pub(super) fn count_dropped_notice(&mut self) {
         if self.rules().letter_rooms {
             let earlier = self.clock.dropped_notices.map_or(0, |(count, _)| count);
@@ -80,7 +82,7 @@ impl Inventory {
     }
 }
 
-/// A row has one notice, however many of its deliveries are in doubt, and for whichever cause.
+/// The id of the notice that a delivery may have been booked twice. It depends only on the row, so a row has at most one.
 pub fn receipt_notice_id(row: &RowKey) -> DeadLetterId {
     notice_id(POSSIBLE_DOUBLE_RECEIPT, &[row.store.as_str(), row.item.as_str()].join("\0"))
 }

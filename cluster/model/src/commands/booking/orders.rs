@@ -32,7 +32,7 @@ impl Inventory {
     }
 
     /// Appends an order event that shows the order's current state. Every change of an order ends with one, so this also updates
-    /// the queues for its goods.
+    /// the order's version and its place in the queues for its rows' stock.
     pub(crate) fn emit_order_event(
         &mut self,
         step: &mut Step,
@@ -96,7 +96,8 @@ impl Inventory {
         }
     }
 
-    /// Changes an order. The digest follows at the end of the entry. If the order was kept unpaid, the next eviction decides that anew.
+    /// Changes an order, whose digest is updated at the end of the entry. It also clears `kept_unpaid`, the mark that keeps an unpaid order
+    /// out of the archive, so that the next eviction evaluates the changed order.
     pub(crate) fn change_order(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
         self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, |order| {
@@ -111,23 +112,17 @@ impl Inventory {
         self.change_order(ix, |order| change(&mut order.tagged));
     }
 
-    /// The final ids of the items that an order has, that an edit has removed from it, or that were packed for it.
+    /// The ids, after any merges, of the items that an order has, that an edit has removed from it, or that were packed as substitutes.
     pub(crate) fn items_of_order(&self, ix: OrderSlot) -> BTreeSet<&ItemId> {
-        let lines = self
-            .holds
-            .get(self.hold_of(ix))
-            .lines
-            .iter()
-            .map(|line| self.items.text(self.rows.get(line.row).item));
-        let removed = self.orders.get(ix).progress().edits.iter().flat_map(|edit| &edit.removed);
-        set_of(
-            lines
-                .chain(removed.map(|line| &line.item))
-                .chain(self.orders.get(ix).tagged.rare.late_substitutes.iter().map(|(packed, _)| packed))
-                .map(|item| self.final_id(item)),
-        )
+        let order = self.orders.get(ix);
+        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
+        let current = lines.map(|line| self.items.text(self.rows.get(line.row).item));
+        let removed = order.progress().edits.iter().flat_map(|edit| &edit.removed).map(|line| &line.item);
+        let substitutes = order.tagged.rare.late_substitutes.iter().map(|(packed, _)| packed);
+        set_of(current.chain(removed).chain(substitutes).map(|item| self.final_id(item)))
     }
 
+    /// Increments the order's version, which conditional requests compare. Orders have none before model version 8.
     pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
         if self.rules().order_versions {
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
@@ -135,7 +130,7 @@ impl Inventory {
         }
     }
 
-    /// Brings the queues up to date with an order and its hold.
+    /// Updates the order's entries in the per-row queues that decide which order gets scarce stock first.
     pub(crate) fn index_claims(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));

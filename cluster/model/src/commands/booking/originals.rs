@@ -1,4 +1,4 @@
-//! Finds where the goods of an earlier movement are now. A merge may have moved them to another row.
+//! Finds the current row of an *original*, an earlier movement that may be reversed. A merge may have moved its goods to another row.
 
 use super::live_row::LiveRow;
 use crate::tables::recent::Class;
@@ -8,14 +8,15 @@ use crate::{
 };
 
 impl Inventory {
+    /// The row on which to reverse `original`: its own, unless that was removed or recreated since, or else the row it was merged into.
     pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
         let row = self.find_live_row(&original.row.store, &original.row.item);
         let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
         row.or_else(|| self.merged_row_of(original)).ok_or(irreversible(Irreversible::RowRemoved))
     }
 
-    /// The leader cannot search a removed row for an earlier reversal, and only within the event window is the state sure to
-    /// remember one. A count cannot be withdrawn, because that needs the history of its row.
+    /// The row into which the row of `original` was merged, if the movement can be reversed there. It must be within the event window,
+    /// because beyond it neither the state nor the leader's look-up can detect an earlier reversal. A count needs its own row's history.
     fn merged_row_of(&self, original: &Original) -> Option<LiveRow> {
         let RowKey { store, item } = &original.row;
         let oldest = self.clock.utc().0.0.saturating_sub_unsigned(self.config.event_window_ms);
@@ -24,7 +25,8 @@ impl Inventory {
         self.find_live_row(store, &self.stocked_as(store, item))
     }
 
-    /// The goods that have left for an order without being booked on it, whether they are filed or still wait.
+    /// The rows and quantities that were handed over for an order which could not take them, for example because it was cancelled or did
+    /// not exist yet. They come from the pending matches under its id or `reference`, and from the order's own `uncovered` list.
     pub(crate) fn uncovered_hand_overs(
         &self,
         order: Option<OrderId>,
@@ -35,18 +37,15 @@ impl Inventory {
             Some((self.current_slot(self.row_slot(&line.store, &line.item)?), line.qty.get()))
         });
         let order = order.filter(|_| self.recent.weight(Class::Pending) > 0).into_iter();
-        let events = order
-            .flat_map(move |order| {
-                reference
-                    .map(IndexKey::named_order)
-                    .into_iter()
-                    .chain([IndexKey::document(ArchiveId::Order(order))])
-            })
-            .flat_map(|key| self.recent.events_under(key));
-        let sales =
-            events.flat_map(|(_, event)| event.uncovered()).filter(|it| it.kind == MovementKind::Sold);
-        sales
-            .filter_map(|it| Some((self.row_of_original(it).ok()?.slot(), it.delta.unsigned_abs())))
+        let keys = order.flat_map(move |order| {
+            let by_id = IndexKey::document(ArchiveId::Order(order));
+            reference.map(IndexKey::named_order).into_iter().chain([by_id])
+        });
+        let events = keys.flat_map(|key| self.recent.events_under(key));
+        events
+            .flat_map(|(_, event)| event.uncovered())
+            .filter(|original| original.kind == MovementKind::Sold)
+            .filter_map(|sale| Some((self.row_of_original(sale).ok()?.slot(), sale.delta.unsigned_abs())))
             .chain(filed)
     }
 }

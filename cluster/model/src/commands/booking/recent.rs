@@ -1,4 +1,4 @@
-//! Changes the table of recent records, and records which movements belong to a run.
+//! Writes and evicts *recent records*, the bounded history that late events need (`tables::recent`), and assigns movements to runs.
 
 use crate::commands::Step;
 use crate::tables::recent::shares::Owner;
@@ -11,33 +11,31 @@ use crate::{Inventory, Record, RunId, Seq, StoreId};
 const FORGOTTEN_PER_ENTRY: usize = 256;
 
 impl Inventory {
-    /// Write access to the tables of recent records.
     pub(crate) fn recent_mut(&mut self) -> RecentWriter<'_> {
         RecentWriter::new(&mut self.recent, &mut self.sums.keys, &mut self.undo, self.clock.now)
     }
 
-    /// The owner of a store's new recent record. Below model version 10, a record stores none.
+    /// The owner to store on a new recent record, so that it counts against the limit of `store`. There is none below model version 10.
     pub(crate) fn store_as_owner(&self, store: &StoreId) -> Option<Owner> {
         self.rules().recent_limits_per_store.then(|| Owner::of(store))
     }
 
+    /// The store against whose limit a row's recent records count.
     pub(crate) fn owner_of_row(&self, row: RowSlot) -> Option<Owner> {
         self.store_as_owner(self.stores.text(self.rows.get(row).store))
     }
 
-    /// An order's records count for the store of its first line.
+    /// The store against whose limit an order's recent records count: that of its first line.
     pub(crate) fn owner_of_order(&self, order: OrderSlot) -> Option<Owner> {
         self.owner_of_row(self.holds.get(self.hold_of(order)).lines.iter().next()?.row)
     }
 
-    /// Forgets the records that are past the event window, and all that the previous entry has put beyond a limit.
+    /// Evicts all recent records beyond their class's size limit, and a bounded number of those past their time window. The bound grows
+    /// with the entry's number of `requests`, so that eviction keeps up. Runs, reviews and launches never expire by age here.
     pub(crate) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
-            let mut budget = if matches!(class, Class::Runs | Class::Reviews | Class::Launches) {
-                0
-            } else {
-                FORGOTTEN_PER_ENTRY + requests
-            };
+            let never_ages = matches!(class, Class::Runs | Class::Reviews | Class::Launches);
+            let mut budget = if never_ages { 0 } else { FORGOTTEN_PER_ENTRY + requests };
             let is_per_store = self.is_limited_per_store(class);
             if is_per_store {
                 self.forget_beyond_shares(class, budget);
@@ -55,7 +53,8 @@ impl Inventory {
         }
     }
 
-    /// Forgets the oldest records of each store that is beyond a limit of `class`.
+    /// Evicts the oldest records of each store that exceeds the limit of `class`. Then it evicts up to `budget` records older than
+    /// `CROWDED_WINDOW_MS` from *crowded* stores, which have more than the lower limit that applies to long-lived records.
     fn forget_beyond_shares(&mut self, class: Class, mut budget: usize) {
         while let Some(id) = self.recent.shares(class).beyond(class.limit()) {
             self.recent_mut().remove(id);
@@ -69,7 +68,7 @@ impl Inventory {
         }
     }
 
-    /// Labels the movements in `step.records[first..]`.
+    /// Tags the movements in `step.records[first..]` with their `run`, so that it can be undone, and their counts with `book_entry`.
     #[inline]
     pub(crate) fn add_to_run(&mut self, step: &mut Step, first: usize, run: Option<RunId>, book_entry: bool) {
         if run.is_none() && !book_entry {
@@ -88,7 +87,7 @@ impl Inventory {
         }
     }
 
-    /// Notes that the records from `first` up to the last one may belong to `run`.
+    /// Widens the range of ledger records in which an undo searches for the movements of `run`, to cover `first` up to the latest.
     pub(super) fn extend_run(&mut self, run: RunId, first: Seq) {
         let first = self.run_records(run).map_or(first, |(known, _)| known.min(first));
         let last = self.clock.last_seq;

@@ -1,16 +1,16 @@
-//! Records what an undoable command of a run replaces.
+//! Records the row settings and catalog entries that a run, such as an import, replaces, so that undoing the run can restore them.
 
 use crate::{Inventory, ItemId, LetterBody, Recorded, RunChange, RunId, StoreId, codec};
 
 impl Inventory {
-    /// Starts the record of a change to the settings of an item's row in `store`, or else to its catalog entry.
+    /// Captures the settings of an item's row in `store` before a command changes them. Without a store, it captures the catalog entry.
     #[cold]
     pub(crate) fn begin_change(&self, store: Option<&StoreId>, item: &ItemId) -> RunChange {
         let before = self.recorded(store, item);
         RunChange { store: store.cloned(), item: Some(item.clone()), before, after: Recorded::default() }
     }
 
-    /// Appends the record to those of `run`, unless the command has changed nothing.
+    /// Adds the new values to `change` and appends it to the changes of `run`, unless the command has changed nothing.
     #[cold]
     pub(crate) fn finish_change(&mut self, run: RunId, mut change: RunChange) {
         let Some(item) = &change.item else { return };

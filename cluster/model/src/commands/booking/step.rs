@@ -60,7 +60,7 @@ pub struct Crossing {
 }
 
 impl Step {
-    /// Takes note of a request's list of stores. Later requests can refer to it, even if this one is a retry.
+    /// Stores the list of stores that restricts a request's caller. Later requests in the entry may refer to it, even if this is a retry.
     #[inline]
     pub fn note_scope(&mut self, request: &Request) {
         if let Some(stores) = request.command.listed_scope() {
@@ -68,13 +68,13 @@ impl Step {
         }
     }
 
-    /// The stores of a restricted caller. It has none if the latest list is another caller's.
+    /// The stores that a restricted caller may use. The list is empty if the entry's latest one belongs to another caller.
     pub(crate) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
         self.scope.as_ref().filter(|(owner, _)| owner.as_ref() == actor).map_or(&[], |(_, stores)| stores)
     }
 
-    /// Ends a command by putting its signals on its movements. Only the net change of each row counts, so a command that releases
-    /// units and reserves them again signals nothing.
+    /// Attaches stock signals, such as low stock, to each row's last movement that crossed a threshold in this command. Only the net change
+    /// counts, so a command that releases units and reserves them again signals nothing.
     #[inline]
     pub fn mark_signals(&mut self) {
         if !self.crossings.is_empty() {
@@ -82,6 +82,7 @@ impl Step {
         }
     }
 
+    /// For each row, compares the stock level before its first crossing with that after its last, and puts the signals on the last.
     fn mark_net_crossings(&mut self) {
         self.crossings.sort_by_key(|crossing| crossing.row);
         for of_row in self.crossings.chunk_by(|one, next| one.row == next.row) {
@@ -96,7 +97,7 @@ impl Step {
         self.crossings.clear();
     }
 
-    /// Keeps the movement that was just booked from signalling. Removing a row also removes its low-stock level, which is no restock.
+    /// Suppresses the stock signal of the movement that was just booked. For example, removing a row must not signal a restock.
     pub(crate) fn ignore_last_crossing(&mut self) {
         let records = self.records.len();
         self.crossings.pop_if(|crossing| crossing.record + 1 == records);
@@ -110,18 +111,18 @@ impl Step {
         self.crossings.clear();
     }
 
-    /// The movements that counted or moved goods, from position `first` up to the record `last`.
+    /// The counts and changes of on hand from position `first` up to record `last`, without automatic corrections and agreement entries.
     pub fn moved_goods(&self, first: usize, last: Seq) -> impl Iterator<Item = &Movement> {
-        let movements =
-            self.records[first..].iter().take_while(move |it| it.seq() <= last).filter_map(Record::movement);
-        movements.filter(|it| {
-            let is_count = it.kind == MovementKind::Counted && !it.is_already_counted_correction();
-            it.goods_moved() != 0 || (is_count && !it.has_agreed())
+        let records = self.records[first..].iter().take_while(move |record| record.seq() <= last);
+        records.filter_map(Record::movement).filter(|movement| {
+            let is_count =
+                movement.kind == MovementKind::Counted && !movement.is_already_counted_correction();
+            movement.goods_moved() != 0 || (is_count && !movement.has_agreed())
         })
     }
 
-    /// Links the movements from position `first` on to that record. Expiries that freed stock for the command are not part of it,
-    /// and neither is the earlier count that a late one has materialised.
+    /// Sets `first_seq` on a command's movements, from position `first` on, so that ledger readers can group them. Leading expiries and
+    /// agreement entries are skipped, because the command only triggered them. Movements that only reserve or release get no link.
     #[inline]
     pub(crate) fn link_movements(&mut self, first: usize) {
         let mut own = self.records[first..].iter_mut().skip_while(|record| match record {
@@ -139,7 +140,7 @@ impl Step {
         }
     }
 
-    /// Records `staff` on the movements of `actor` from position `first` on.
+    /// Records the member of `staff` on the movements of `actor` from position `first` on, except for expiries and agreement entries.
     pub(crate) fn name_staff(&mut self, first: usize, actor: Option<&Actor>, staff: &Description) {
         for record in &mut self.records[first..] {
             if let Record::Movement(movement) = record
@@ -213,7 +214,7 @@ impl RowName<'_> {
 }
 
 impl Inventory {
-    /// A record of the table of store events, whether it is in memory or archived.
+    /// Looks up a store event's deduplication record, first in memory and then in the archive.
     pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         self.events.find(id).cloned().or_else(|| self.archived_event(step, id))
     }
@@ -227,7 +228,6 @@ impl Inventory {
         self.undo.push(|| Undo::EventAdded);
     }
 
-    /// Adds a hold, updates the digest and returns the hold's slot.
     pub(crate) fn add_hold(&mut self, hold: Hold) -> HoldSlot {
         debug_assert!(self.holds.find(hold.id).is_none(), "a hold id is used once");
         debug_assert_hold(&hold);
@@ -237,7 +237,6 @@ impl Inventory {
         ix
     }
 
-    /// Adds a transfer, updates the digest and returns the transfer's slot.
     pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> TransferSlot {
         debug_assert!(self.transfers.find(transfer.id).is_none(), "a transfer id is used once");
         debug_assert_transfer(&transfer);
@@ -247,7 +246,7 @@ impl Inventory {
         ix
     }
 
-    /// Changes a hold and updates the digest.
+    /// Changes a hold, and clears the flags that only an open hold or an open reservation can have.
     pub(crate) fn change_hold(&mut self, ix: HoldSlot, change: impl FnOnce(&mut Hold)) {
         let before = self.hold_digest(self.holds.get(ix));
         self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
@@ -263,7 +262,6 @@ impl Inventory {
         self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Changes a transfer and updates the digest.
     pub(crate) fn change_transfer(&mut self, ix: TransferSlot, change: impl FnOnce(&mut Transfer)) {
         let before = self.transfer_digest(self.transfers.get(ix));
         self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
@@ -273,7 +271,7 @@ impl Inventory {
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Changes an item's transfer totals and updates the digest.
+    /// Changes the totals by which the audit balances an item's transfers.
     pub(crate) fn change_sums(&mut self, item: u32, change: impl FnOnce(&mut ItemSums)) {
         let name = self.items.hash(item);
         let mut sums = self.transfers.sums(item);
@@ -284,23 +282,23 @@ impl Inventory {
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(sums.digest(name));
     }
 
-    /// The newest archived version of a record. The tail is newer than anything that the leader found.
+    /// The newest archived version of a record. The archive's in-memory tail wins over what the leader read from disk for this entry.
     pub(crate) fn archived(&self, step: &Step, id: ArchiveId) -> Option<Body> {
         Body::of(self.archive.find(id).or_else(|| step.found.get(&id))?, self.rows.slot_count())
     }
 
-    /// An archived store event.
     fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
         Some(event)
     }
 
-    /// An archived idempotency key that is within its window. A stored reply never changes, so it need not return to its table.
+    /// An archived idempotency key that is within its window. Its stored reply never changes, so it is not moved back into memory.
     pub(crate) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         let Body::Key(key) = self.archived(step, ArchiveId::Key(id))? else { return None };
         self.is_within_key_window(&key).then_some(key)
     }
 
+    /// The order or transfer on which a report was filed. `marker` is derived from the report, and is a key in the table of store events.
     pub(crate) fn marked_document(&self, step: &Step, marker: u128) -> Option<ArchiveId> {
         self.known_event(step, marker)?.outcome.refers_to()
     }

@@ -1,4 +1,4 @@
-//! What a request can ask for besides its goods. Commands on holds, orders and transfers share these fields.
+//! The options of a request other than its lines. Commands on holds, orders and transfers share them.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ impl Timing {
     }
 }
 
-/// What a caller expects of an order, a block or a transfer. A retry is exempt, because its first attempt has usually changed that.
+/// A caller's preconditions on an order, a block or a transfer. A retry skips them, because its first attempt has changed the record.
 #[derive(Clone, Copy, Default)]
 pub struct Conditions {
     pub hold: Option<HoldId>,
@@ -38,11 +38,8 @@ pub struct Conditions {
 
 impl Conditions {
     pub fn check_open_qty(self, open: u64) -> Result<(), Refusal> {
-        if self.open_qty.is_none_or(|expected| expected == open) {
-            Ok(())
-        } else {
-            Err(Refusal::OpenQtyChanged { open })
-        }
+        let is_expected = self.open_qty.is_none_or(|expected| expected == open);
+        if is_expected { Ok(()) } else { Err(Refusal::OpenQtyChanged { open }) }
     }
 }
 
@@ -69,7 +66,7 @@ pub struct Terms<'a> {
     pub metadata: &'a Metadata,
     pub live_only: bool,
     pub rerouting: Option<&'a Rerouting>,
-    /// The order that asks, and for a new one whether it is immediate.
+    /// The order that makes the request, and whether it is immediate. The flag matters only if the order does not exist yet.
     #[serde(skip)]
     pub order: Option<(OrderId, bool)>,
     /// The reference of a new order, under which its goods may have been sold already.
@@ -95,7 +92,7 @@ impl<'a> Terms<'a> {
         }
     }
 
-    /// Adds the terms to a hash. A request without any keeps the hash that earlier releases stored.
+    /// Combines the hash `content` with these terms. Default terms leave it unchanged, so that hashes stored without terms still match.
     #[inline]
     pub fn mix(&self, content: u64) -> u64 {
         let Self { accept_until, forced, metadata, live_only, rerouting, .. } = *self;
@@ -109,7 +106,7 @@ impl<'a> Terms<'a> {
 }
 
 impl Inventory {
-    /// Checks the caller's conditions on the hold of an order, or on a block. `lines` are those of the command.
+    /// Refuses a command if hold `ix` is not the expected one, or if its reserved units on the rows of `lines` are not the expected total.
     pub(crate) fn check_conditions(
         &self,
         conditions: Conditions,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::tables::{HoldLine, OrderSlot};
 use crate::{Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
 
-/// Quantities above 0.
+/// A multiset: a quantity for each key. A key whose quantity is 0 is not stored.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Units<K = RowKey>(BTreeMap<K, u64>);
 
@@ -42,7 +42,7 @@ impl<K: Ord + Clone> Units<K> {
         self.0.is_empty()
     }
 
-    /// What these units have beyond `other`.
+    /// Subtracts `other` key by key, and drops the keys that reach 0.
     pub fn less(&self, other: &Self) -> Self {
         let mut rest = Self::default();
         for (key, qty) in self.iter() {
@@ -62,6 +62,7 @@ pub fn row_of(line: &Line) -> RowKey {
     RowKey { store: line.store.clone(), item: line.item.clone() }
 }
 
+/// A line for `qty` units of `row`, capped at `MAX_TOTAL`, or `None` for 0.
 pub fn line_of(row: &RowKey, qty: u64) -> Option<Line> {
     let qty = Quantity::new(qty.min(MAX_TOTAL)).ok()?;
     Some(Line { store: row.store.clone(), item: row.item.clone(), qty })
@@ -73,6 +74,7 @@ impl Inventory {
         RowKey { store: row.store.clone(), item: self.stocked_as(&row.store, &row.item) }
     }
 
+    /// Sums `lines` by row, after following any merges.
     pub(crate) fn units_in(&self, lines: &[Line]) -> Units {
         let mut units = Units::default();
         for line in lines {
@@ -81,13 +83,14 @@ impl Inventory {
         units
     }
 
-    /// One line for each current row of `lines`, in their order.
+    /// Rewrites `lines` to name their rows after any merges. Lines for the same row are combined, in order of first appearance.
     pub(crate) fn current_lines(&self, lines: &[Line]) -> Vec<Line> {
         let mut units = self.units_in(lines);
         let rows = lines.iter().map(|line| self.current_row(&row_of(line)));
         rows.filter_map(|row| line_of(&row, units.take(&row, u64::MAX))).collect()
     }
 
+    /// Sums `units` across stores, under each item's id after any merges.
     pub(crate) fn by_item(&self, units: &Units) -> Units<ItemId> {
         let mut items = Units::default();
         for (row, qty) in units.iter() {
@@ -96,7 +99,7 @@ impl Inventory {
         items
     }
 
-    /// One quantity of each line of an order.
+    /// One quantity of each line of an order's hold, by row. `qty_of` selects it, for example the reserved or the confirmed units.
     pub(crate) fn order_units(&self, order: OrderSlot, qty_of: fn(&HoldLine) -> u64) -> Units {
         let mut units = Units::default();
         for line in self.holds.get(self.hold_of(order)).lines.iter() {
