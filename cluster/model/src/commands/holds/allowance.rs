@@ -1,4 +1,4 @@
-//! Enforces launches: no units before the start, and no more than the limit for one owner.
+//! Enforces *launches*: an item cannot be reserved before its start time, and each owner has an *allowance*, a limit on units.
 //!
 //! A cart or an order is a *basket*. Its record says how many of its units count against each launch, and an owner's total is the sum of
 //! those records. A record is keyed by the ledger record that created the basket, so it outlasts a new hold and the archive.
@@ -59,10 +59,12 @@ struct Demand {
 }
 
 impl Demand {
+    /// The stocked items in one unit of the demand: a kit's components, or else the item itself.
     fn parts(&self) -> Components {
         self.kit.clone().unwrap_or_else(|| [(self.item.clone(), Quantity::ONE)].into())
     }
 
+    /// The line of a refusal that says why the launch denies `requested` units, and how many the owner has `remaining`.
     fn refusal(&self, cause: LaunchCause, requested: u64, remaining: u64) -> UnsourcedLine {
         let Launch { starts_at, limit_per_owner, .. } = self.launch;
         let launch = Some(Box::new(LaunchRefusal { cause, starts_at, limit_per_owner }));
@@ -76,7 +78,8 @@ pub(super) fn refused(line: UnsourcedLine) -> Refusal {
 }
 
 impl Inventory {
-    /// Checks the lines of a new basket, or those that replace the lines of hold `old`.
+    /// Checks a basket's lines against the launches of their items, and returns the plan to store, or `None` if no item has a launch. `old`
+    /// is the hold whose lines they replace, if any.
     #[inline]
     pub(crate) fn plan_launches(
         &mut self,
@@ -111,7 +114,8 @@ impl Inventory {
         self.plan_demands(step, (old, owner), &demands, &forced_rows, excess).map(Some)
     }
 
-    /// Checks the expired units that hold `ix` is to reserve again. Any other fault of `lines` is left to the caller.
+    /// Like [`Self::plan_launches`], for the expired units that hold `ix` is to reserve again. Goods that `have_left` the store are counted
+    /// but never refused. Invalid `lines` are ignored here, because the caller refuses them.
     pub(crate) fn plan_reacquisition(
         &mut self,
         step: &mut Step,
@@ -158,7 +162,8 @@ impl Inventory {
         self.plan_demands(step, (Some(ix), None), &demands, &[], excess).map(Some)
     }
 
-    /// The record for the hold that takes the place of `old`. It is newer than every launch, so the record must have its exempt units.
+    /// The plan for a hold that replaces `old`. Units of a hold older than a launch are exempt without a record, but the new hold is newer
+    /// than every launch, so the plan lists them explicitly.
     pub(crate) fn plan_exemptions(&self, old: HoldSlot) -> Option<LaunchPlan> {
         if !self.catalog.has_launches() || !self.rules().launch_units_tracked {
             return None;
@@ -171,30 +176,26 @@ impl Inventory {
             {
                 let parts = kit.cloned().unwrap_or_else(|| [(item.clone(), Quantity::ONE)].into());
                 let exempt = self.sets_in(old, &parts, |line| line.granted - line.released);
-                units.push(LaunchUnits {
-                    launch: launch.id,
-                    item: Some(item.clone()),
-                    parts,
-                    counted: 0,
-                    exempt,
-                });
+                let item = Some(item.clone());
+                units.push(LaunchUnits { launch: launch.id, item, parts, counted: 0, exempt });
             }
         }
         Some(LaunchPlan { old: None, units, changes_count: false, caps: Vec::new() })
     }
 
+    /// Whether hold `ix` was created before `launch` was set, which makes its units exempt.
     fn is_older(&self, ix: HoldSlot, launch: &Launch) -> bool {
         self.holds.get(ix).made_seq <= launch.since.0
     }
 
-    /// The units in the record of a hold's basket. Those of launches that a merge has joined are one.
+    /// The counted and exempt units in the record of a hold's basket, by launch. Launches that an item merge has joined are summed.
     fn known_units(&self, ix: HoldSlot) -> Vec<LaunchUnits> {
         let mut joined: Vec<LaunchUnits> = Vec::new();
-        for units in self.recent.launch_baskets().get(self.basket_id(ix)).into_iter().flat_map(|it| &it.units)
-        {
+        let basket = self.recent.launch_baskets().get(self.basket_id(ix));
+        for units in basket.into_iter().flat_map(|basket| &basket.units) {
             let current = units.item.as_ref().and_then(|item| self.launch(item));
-            let launch =
-                current.filter(|it| it.merged.contains(&units.launch)).map_or(units.launch, |it| it.id);
+            let successor = current.filter(|launch| launch.merged.contains(&units.launch));
+            let launch = successor.map_or(units.launch, |launch| launch.id);
             match joined.iter_mut().find(|other| other.launch == launch) {
                 Some(other) => {
                     other.counted += units.counted;
@@ -206,7 +207,7 @@ impl Inventory {
         joined
     }
 
-    /// Checks the counted units of a cart against the limits of the `owner` that its checkout names, if that is another.
+    /// The plan that moves a cart's record to its order. If checkout names another `owner`, the counted units must fit that one's limits.
     pub(crate) fn plan_checkout(
         &mut self,
         step: &mut Step,
@@ -234,6 +235,7 @@ impl Inventory {
         Ok(Some(LaunchPlan { old: Some(id), units: known, changes_count: false, caps: Vec::new() }))
     }
 
+    /// An empty demand for the launch of `item`, or `None` if it has no launch.
     fn new_demand(&self, item: &ItemId, source: &Source) -> Option<Demand> {
         let (launch, item) = (self.launch(item)?.clone(), self.final_id(item).clone());
         let kit = self.stocked_components(&item);
@@ -255,7 +257,9 @@ impl Inventory {
         demands.last_mut()
     }
 
-    /// The owner is that of hold `old`, if there is one. `forced_rows` are those of its rows that the request forces.
+    /// Checks each demand against its launch and computes the basket's new counted and exempt units. Only added units that are not forced
+    /// need allowance: going from 2 units to 5, of which 1 is newly forced, needs 2. `excess` decides what happens beyond the allowance. If
+    /// hold `old` exists, its owner replaces `owner`, and `forced_rows` are those of its rows that the request forces.
     fn plan_demands(
         &mut self,
         step: &mut Step,
@@ -267,7 +271,7 @@ impl Inventory {
         let owner = old.map_or(owner, |old| self.holds.get(old).owner.as_ref()).cloned();
         let id = old.map(|old| self.basket_id(old));
         let known = id.and_then(|id| self.recent.launch_baskets().get(id));
-        // Without a limit nobody is refused, so counting has to stop somewhere.
+        // A launch without a limit refuses no owner, so its records are bounded here: beyond the bound, new baskets are not counted.
         let has_room = known.is_some() || self.recent.count(Class::Launches) < MAX_LAUNCH_OWNERS;
         let units = old.map_or_else(Vec::new, |old| self.known_units(old));
         let mut plan = LaunchPlan { old: id, units, changes_count: false, caps: Vec::new() };
@@ -279,15 +283,16 @@ impl Inventory {
                 self.basket_seq(old) <= demand.launch.since.0
                     && self.kits_of(self.holds.get(old)).iter().any(|(kit, _)| *kit == demand.item)
             });
+            // A hold's lines do not show how many kits it has, so that number comes from the record.
             let before = match &known {
                 Some(known) if demand.kit.is_some() => known.counted + known.exempt,
                 None if demand.kit.is_some() && !has_older_kit => 0,
                 _ => held(&|line| line.reserved + line.confirmed),
             };
             // The lines of an unpaid order include what has been handed over for it.
-            let is_unpaid = old
-                .map(|old| self.holds.get(old))
-                .is_some_and(|hold| hold.order.is_some() && hold.kind == HoldKind::Reservation);
+            let old_hold = old.map(|old| self.holds.get(old));
+            let is_unpaid =
+                old_hold.is_some_and(|hold| hold.order.is_some() && hold.kind == HoldKind::Reservation);
             let after = demand.wanted + if is_unpaid { 0 } else { held(&|line| line.confirmed).min(before) };
             let forced_before = held(&|line| if forced_rows.contains(&line.row) { line.reserved } else { 0 });
             let newly_forced = demand.forced.saturating_sub(forced_before.min(before));
@@ -306,22 +311,19 @@ impl Inventory {
                 plan.caps.push(line);
             }
             let counted_before = known.map_or(0, |known| known.counted);
+            // Units that the basket gives up come off its counted units first.
             let kept = counted_before.saturating_sub(before.saturating_sub(after));
             if has_room || demand.launch.limit_per_owner.is_some() {
                 let (counted, exempt) = (kept + allowed, after.saturating_sub(kept + added));
                 plan.changes_count |= counted != counted_before;
-                plan.units.push(LaunchUnits {
-                    launch,
-                    item: Some(demand.item.clone()),
-                    parts,
-                    counted,
-                    exempt,
-                });
+                let item = Some(demand.item.clone());
+                plan.units.push(LaunchUnits { launch, item, parts, counted, exempt });
             }
         }
         Ok(plan)
     }
 
+    /// Refuses to add `added` units before the launch starts, or beyond the owner's allowance.
     fn check_addition(
         &mut self,
         step: &mut Step,
@@ -335,7 +337,8 @@ impl Inventory {
         self.check_limit(step, demand, owner, added)
     }
 
-    /// Expires the owner's overdue holds as far as it needs their allowance.
+    /// Refuses `added` units beyond the owner's remaining allowance, and a new owner if the launch tracks too many. It first expires as
+    /// many of the owner's overdue holds as it needs, because that frees their allowance.
     fn check_limit(
         &mut self,
         step: &mut Step,
@@ -361,13 +364,12 @@ impl Inventory {
             return Err(demand.refusal(LaunchCause::TooManyOwners, added, 0));
         }
         if added > remaining {
-            Err(demand.refusal(LaunchCause::OwnerLimit, added, remaining))
-        } else {
-            Ok(())
+            return Err(demand.refusal(LaunchCause::OwnerLimit, added, remaining));
         }
+        Ok(())
     }
 
-    /// Stores the record of the basket whose hold is now `ix`. Without a plan, it only gives back what the basket has lost.
+    /// Stores `plan` as the launch record of hold `ix`. Without a plan, only frees allowance for units that the hold no longer has.
     #[inline]
     pub(crate) fn count_units(&mut self, ix: HoldSlot, plan: Option<LaunchPlan>) {
         let Some(plan) = plan else { return self.return_allowance(ix) };
@@ -377,7 +379,7 @@ impl Inventory {
         self.store_units(ix, plan.units);
     }
 
-    /// Stops counting the units that hold `ix` neither reserves nor has sold any more.
+    /// Frees the owner's allowance for the units that hold `ix` no longer reserves and has not sold.
     #[inline]
     pub(crate) fn return_allowance(&mut self, ix: HoldSlot) {
         if !self.recent.launch_totals.is_empty()
@@ -387,6 +389,7 @@ impl Inventory {
         }
     }
 
+    /// Stores `units` as the record of a hold's basket, after capping the counted units at what the hold reserves or has sold.
     fn store_units(&mut self, ix: HoldSlot, mut units: Vec<LaunchUnits>) {
         units.retain_mut(|units| {
             let held = self.sets_in(ix, &units.parts, |line| line.reserved + line.confirmed);
@@ -395,17 +398,16 @@ impl Inventory {
         });
         units.sort_unstable_by_key(|units| units.launch);
         let hold = self.holds.get(ix);
-        self.store_basket(
-            self.basket_id(ix),
-            LaunchBasket { hold: Some(hold.id), owner: hold.owner.clone(), units },
-        );
+        let basket = LaunchBasket { hold: Some(hold.id), owner: hold.owner.clone(), units };
+        self.store_basket(self.basket_id(ix), basket);
     }
 
-    /// Limits a record without counted units to what the hold can still reserve. Returns whether a late payment would need it.
+    /// Decides whether to keep `units`, which has no counted units, and caps its exempt units at those that the hold has not released. It
+    /// is kept if a late payment would need it to tell which of the hold's expired units are exempt.
     fn keep_exempt_units(&self, ix: HoldSlot, units: &mut LaunchUnits) -> bool {
         let launch = units.item.as_ref().and_then(|item| self.launch(item));
-        let Some(launch) = launch.filter(|it| it.id == units.launch && self.rules().launch_units_tracked)
-        else {
+        let is_tracked = self.rules().launch_units_tracked;
+        let Some(launch) = launch.filter(|launch| launch.id == units.launch && is_tracked) else {
             return false;
         };
         let kept = self.sets_in(ix, &units.parts, |line| line.granted - line.released);
@@ -413,6 +415,7 @@ impl Inventory {
         units.exempt > 0 || (kept > 0 && self.is_older(ix, launch))
     }
 
+    /// Writes a basket's launch record if it has changed, or removes it if it has no units.
     pub(crate) fn store_basket(&mut self, id: u128, basket: LaunchBasket) {
         match self.recent.launch_baskets().get(id) {
             Some(known) if *known == basket => {}
@@ -422,7 +425,8 @@ impl Inventory {
         }
     }
 
-    /// How many whole sets of `parts` the quantities `of` a hold's lines make, in any stores.
+    /// How many complete sets of `parts` a hold has across all stores, where `of` selects the quantity of each line. For example, 5 cups
+    /// and 2 pots make 2 sets of (2 cups, 1 pot). A plain item is a set with one part.
     fn sets_in(&self, ix: HoldSlot, parts: &Components, of: impl Fn(&HoldLine) -> u64) -> u64 {
         let sets = |(part, per): &(ItemId, Quantity)| {
             let part = self.final_id(part);
@@ -432,16 +436,19 @@ impl Inventory {
         parts.iter().map(sets).min().unwrap_or(0)
     }
 
+    /// The id of a row's item after any merges.
     pub(crate) fn final_item_of(&self, row: RowSlot) -> &ItemId {
         self.final_id(self.items.text(self.rows.get(row).item))
     }
 
+    /// The ledger record that created a hold's basket: that of its order if it has one, because an order can get a new hold.
     fn basket_seq(&self, ix: HoldSlot) -> u64 {
         let hold = self.holds.get(ix);
         let order = hold.order.and_then(|order| self.orders.find(order));
         order.map_or(hold.made_seq, |order| self.orders.get(order).made_seq)
     }
 
+    /// The key of the launch record of a hold's basket.
     fn basket_id(&self, ix: HoldSlot) -> u128 {
         DerivedId::LaunchBasket(self.basket_seq(ix)).get()
     }

@@ -1,4 +1,4 @@
-//! The goods and the terms that a hold asks for, and their content hash.
+//! The lines and terms of a request for a hold, and their content hash.
 
 use std::cell::OnceCell;
 
@@ -8,10 +8,10 @@ use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
 use crate::commands::{LineOrder, SentHash, Terms};
 use crate::{HoldId, ItemId, Line, OrderId, Owner, Refusal, SourcedLine};
 
-/// Lines with fixed stores, or `None` for all that a hold reserves.
+/// The lines that a command applies to, each with a store. `None` means everything that the hold reserves.
 pub struct Part<'a> {
     pub lines: Option<&'a [Line]>,
-    /// Both the rule and the content hash need the merged lines, and a command's other readers do not.
+    /// The merged lines, computed on first use and shared by the handler and the content hash.
     merged: OnceCell<Result<LineVec<MergedLine<'a>>, Box<Refusal>>>,
 }
 
@@ -21,7 +21,7 @@ impl<'a> Part<'a> {
         Self { lines, merged: OnceCell::new() }
     }
 
-    /// One line for each row.
+    /// The lines, with those for the same row combined.
     #[inline]
     pub fn merged(&self) -> Result<Option<&[MergedLine<'a>]>, Refusal> {
         let Some(lines) = self.lines else { return Ok(None) };
@@ -29,7 +29,7 @@ impl<'a> Part<'a> {
         merged.as_deref().map(Some).map_err(|refusal| Refusal::clone(refusal))
     }
 
-    /// Checks the lines that a command ends. Only an idempotency key can tell its retry from a request for as many more.
+    /// Validates the lines. A command on part of a hold needs an idempotency key, because its retry looks like a request for as many more.
     #[inline]
     pub fn check(&self, has_key: bool) -> Result<(), Refusal> {
         if self.lines.is_some() && !has_key { Err(Refusal::KeyRequired) } else { self.merged().map(drop) }
@@ -49,7 +49,7 @@ impl Basket<'_> {
         (self.fixed.lines.unwrap_or_default(), self.sourced)
     }
 
-    /// The content hash of a hold request with fixed lines. Invalid lines count as none, which no hold has.
+    /// The content hash of the request, or `None` if its lines are not fixed. Invalid lines hash as an empty list, which matches no hold.
     #[inline]
     pub fn fixed_hash(&self, request: &HoldRequest<'_>, order: LineOrder) -> Option<u64> {
         let merged = self.fixed.merged().unwrap_or(Some(&[]))?;
@@ -93,7 +93,8 @@ impl<'a> HoldRequest<'a> {
     }
 }
 
-fn hold_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
+/// Hashes a hold request with fixed lines, each field with a length prefix. Holds store the result, so the layout must not change.
+fn hold_hash(request: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     /// The encoded size in bytes of a hold line whose store and item ids have a typical length.
     const USUAL_LINE_BYTES: usize = 48;
     let mut bytes = Vec::with_capacity(USUAL_LINE_BYTES * (merged.len() + 1));
@@ -106,10 +107,10 @@ fn hold_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
         put(merged.line.item.as_str().as_bytes());
         put(&merged.qty.to_le_bytes());
     }
-    put(&[u8::from(ask.allow_partial)]);
-    put(ask.ttl_ms.map(u64::to_le_bytes).as_ref().map_or(&[], |bytes| &bytes[..]));
-    put(ask.owner.map_or(&[], |owner| owner.as_str().as_bytes()));
-    if let Some(order) = ask.order {
+    put(&[u8::from(request.allow_partial)]);
+    put(request.ttl_ms.map(u64::to_le_bytes).as_ref().map_or(&[], |bytes| &bytes[..]));
+    put(request.owner.map_or(&[], |owner| owner.as_str().as_bytes()));
+    if let Some(order) = request.order {
         put(order.uuid().as_bytes());
     }
     xxh3_64(&bytes)

@@ -3,8 +3,8 @@
 use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::{
-    Attribution, Content, Context, Decision, Handler, LineOrder, OutcomeRef, Retry, Scale, SentHash, Step,
-    Success, Work, content_hash,
+    Attribution, Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Step, Success, Work,
+    content_hash,
 };
 use crate::tables::holds::BlockReason;
 use crate::tables::holds::terms::HoldTerms;
@@ -48,20 +48,14 @@ impl<'a> Handler<'a> for Block<'a> {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let by = cx.by.with_note(self.reason, self.reference);
-
         let merged = merge_lines(self.lines)?;
         state.check_hold_limits(merged.len(), None)?;
         let units = state.units_on_rows(&merged)?;
         for &(row, qty) in &units {
             state.check_blockable(row, qty)?;
         }
-        Ok(Success::applied(OutcomeRef::Hold(state.make_block(
-            step,
-            by,
-            (self.hold, state.content(self)),
-            &units,
-            self.reason,
-        ))))
+        let content = state.content(self);
+        Ok(Success::applied(state.make_block(step, by, (self.hold, content), &units, self.reason)))
     }
 }
 
@@ -143,6 +137,7 @@ impl Inventory {
         })
     }
 
+    /// Books the `Blocked` movement that takes `qty` units of a row off sale for block `id`. The caller updates the hold.
     pub(crate) fn block_on_row(
         &mut self,
         step: &mut Step,

@@ -1,4 +1,4 @@
-//! Decides how much of each line a new hold is granted, and reserves it.
+//! Decides how much of each line a new hold is granted, and reserves it. A *claim* is one requested line while that is decided.
 
 use std::collections::BTreeMap;
 
@@ -47,15 +47,14 @@ impl Claim {
         }
     }
 
-    /// The additional quantity to reserve: the granted quantity minus what the order's old hold, if any, already reserves on the
-    /// row.
+    /// The granted units beyond those that the old hold already reserves on the row.
     pub fn more(&self) -> u64 {
         self.granted.saturating_sub(self.own)
     }
 }
 
 impl Inventory {
-    /// Decides what a new hold is granted.
+    /// Binds a new hold's lines to rows, and decides how much each is granted under the limits of stock and launches. It reserves nothing.
     #[inline]
     pub(crate) fn claim_basket(
         &mut self,
@@ -83,7 +82,8 @@ impl Inventory {
         Ok((claims, launches))
     }
 
-    /// Gives what each launch allows to the first lines that have stock. If nothing is left to grant, the launch's refusal stands.
+    /// For a partial grant, distributes each launch's remaining allowance over the lines that have stock, in order. If that leaves nothing
+    /// to grant, it returns the launch's refusal, unless only stock is lacking.
     #[cold]
     fn cap_claims(
         &mut self,
@@ -95,8 +95,9 @@ impl Inventory {
         let has_stock = claims.iter().any(|claim| claim.granted > 0);
         for cap in &plan.caps {
             let mut left = cap.available.unsigned_abs();
-            for claim in
-                claims.iter_mut().filter(|it| !it.is_forced && *self.final_item_of(it.row) == cap.item)
+            for claim in claims
+                .iter_mut()
+                .filter(|claim| !claim.is_forced && *self.final_item_of(claim.row) == cap.item)
             {
                 claim.allowed = claim.granted.min(left);
                 left -= claim.allowed;
@@ -229,7 +230,8 @@ impl Inventory {
         short
     }
 
-    /// How much a line may have of its row, of which its old hold reserves `own`.
+    /// The units of `row` that a line can be granted: the sellable and acceptable incoming units, plus the `own` units of its old hold. A
+    /// forced line gets all that is `wanted`. A row that is off sale, or in a silent store under `live_only`, yields only `own`.
     #[inline]
     pub(super) fn available_to(
         &mut self,
@@ -256,10 +258,8 @@ impl Inventory {
         } else {
             sellable
         };
-        sellable
-            .saturating_add_unsigned(self.acceptable_incoming(terms, row))
-            .max(0)
-            .saturating_add_unsigned(own)
+        let incoming = self.acceptable_incoming(terms, row);
+        sellable.saturating_add_unsigned(incoming).max(0).saturating_add_unsigned(own)
     }
 
     /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
@@ -283,27 +283,26 @@ impl Inventory {
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
     }
 
-    /// Creates a hold that reserves each line's granted quantity, and returns its slot. `content` is the request's hash, by which
-    /// retries are recognised.
+    /// Creates a hold that reserves each claim's granted units. `content` is the request's hash, by which retries are recognised.
     pub(crate) fn make_hold(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
+        request: &HoldRequest<'_>,
         (content, deadline): (u64, NewDeadline),
         claims: &[Claim],
     ) -> HoldSlot {
-        let cause = Cause::Hold { hold: ask.hold, expires_at: deadline.at, order: ask.order };
+        let cause = Cause::Hold { hold: request.hold, expires_at: deadline.at, order: request.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
             self.reserve_claim(step, by, claim, cause.clone());
         }
 
         let seq = self.clock.last_seq.0;
         let hold = Hold {
-            id: ask.hold,
+            id: request.hold,
             content,
-            owner: ask.owner.cloned(),
-            order: ask.order,
+            owner: request.owner.cloned(),
+            order: request.order,
             made_seq: seq,
             last_seq: seq,
             deadline: deadline.at.into(),
@@ -320,7 +319,7 @@ impl Inventory {
         self.add_hold(hold)
     }
 
-    /// Moves the granted units of a line from available to reserved.
+    /// Books the `Reserved` movement of a claim, and updates the row's pre-ordered units. A pre-ordering cart joins the delivery queue.
     #[inline]
     pub(super) fn reserve_claim(
         &mut self,
@@ -344,8 +343,8 @@ impl Inventory {
         });
     }
 
-    /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
-    /// absence must not make it or its payment fail.
+    /// The units of a row that left the store for an order before it could take them. They count as available to that order, because
+    /// otherwise it would be refused for lacking the goods that its buyer already has.
     #[inline]
     pub(super) fn handed_over_early(
         &self,
@@ -356,9 +355,8 @@ impl Inventory {
         if order.is_none() {
             return 0;
         }
-        let on_row = self
-            .early_sales(order, reference)
-            .filter(|&(number, _)| number == self.rows.get(row).number.get());
+        let sales = self.early_sales(order, reference);
+        let on_row = sales.filter(|&(number, _)| number == self.rows.get(row).number.get());
         on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
     }
 
@@ -376,6 +374,7 @@ impl Inventory {
         units
     }
 
+    /// [`Self::uncovered_hand_overs`], with each row's number in place of its slot.
     fn early_sales(
         &self,
         order: Option<OrderId>,

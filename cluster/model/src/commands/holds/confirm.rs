@@ -44,11 +44,8 @@ impl<'a> Handler<'a> for Confirm<'a> {
         if self.refuses_short && state.may_be_short(ix) {
             // Lines that exceed the hold are refused below.
             let parts = state.parts(ix, lines, |line| line.reserved).unwrap_or_default();
-            state.refuse_shortages(&state.shortages(
-                ix,
-                parts.iter().map(|part| (part.row, part.qty)),
-                &BTreeMap::new(),
-            ))?;
+            let wanted = parts.iter().map(|part| (part.row, part.qty));
+            state.refuse_shortages(&state.shortages(ix, wanted, &BTreeMap::new()))?;
         }
         let hold = state.holds.get(ix);
         match hold.ended_by {
@@ -59,6 +56,7 @@ impl<'a> Handler<'a> for Confirm<'a> {
                 }
                 state.sell_parts(step, cx.by, ix, lines, taking)
             }
+            // A fact sells an expired hold even without `reacquire`, because its goods have already left.
             Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
                 let have_left = taking.timing.is_fact() && !cx.by.within_launches;
                 let launches = state.plan_reacquisition(step, ix, lines, have_left)?;

@@ -19,7 +19,7 @@ impl NewDeadline {
 }
 
 impl Inventory {
-    /// The deadline for a request if the cluster's default is `default_ms`, or if that is 0, if it has none.
+    /// The deadline of a new hold: the request's time to live, or else `default_ms`, where 0 means none. `Expiry::Never` overrides both.
     #[inline]
     pub(crate) fn new_deadline(&self, request: &HoldRequest<'_>, default_ms: u64) -> NewDeadline {
         let default_ms = Some(default_ms.min(self.config.max_ttl_ms)).filter(|&ms| ms > 0);
@@ -41,6 +41,7 @@ impl Inventory {
         }
     }
 
+    /// Sets an open hold's deadline, and books an `Extended` movement on each of its rows, so that ledger readers see the new one.
     pub(crate) fn set_deadline(
         &mut self,
         step: &mut Step,

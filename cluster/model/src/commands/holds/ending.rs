@@ -75,13 +75,13 @@ impl Inventory {
                 }),
             }
         }
-        if short.is_empty() {
-            Ok(parts)
-        } else {
-            Err(Refusal::ExceedsHold { hold: hold.id, lines: short, omitted: 0 })
+        if !short.is_empty() {
+            return Err(Refusal::ExceedsHold { hold: hold.id, lines: short, omitted: 0 });
         }
+        Ok(parts)
     }
 
+    /// Sells reserved units of a hold, or all of them if `lines` is `None`. Unless it is a fact, blocked or stopped stock can refuse it.
     pub(crate) fn sell_parts(
         &mut self,
         step: &mut Step,
@@ -112,6 +112,7 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
+    /// Makes reserved units of a hold available again, or all of them if `lines` is `None`. An emptied hold ends as `ended_by`.
     pub(crate) fn release_parts(
         &mut self,
         step: &mut Step,
@@ -131,7 +132,7 @@ impl Inventory {
             line.reserved -= qty;
             line.released += qty;
         });
-        // A replacement's units go on in the new hold.
+        // A replacement carries its launch allowance and its kits over to the new hold.
         if ended_by != EndedBy::Replacement {
             self.return_allowance(ix);
             self.lower_loose_sets(ix, &kits);
@@ -177,7 +178,7 @@ impl Inventory {
         Ok(())
     }
 
-    /// Books the reservation of a hold's expired quantities on their rows. The caller updates the hold.
+    /// Checks that a hold's expired units can be reserved again, and books that on their rows. The caller updates the hold.
     fn reserve_expired(
         &mut self,
         step: &mut Step,
@@ -220,6 +221,7 @@ impl Inventory {
         Ok(parts)
     }
 
+    /// Books the `Confirmed` movement for one line. `held_as` says whether the units also leave the row's committed total.
     fn sell(
         &mut self,
         step: &mut Step,
@@ -257,8 +259,8 @@ impl Inventory {
         });
     }
 
-    /// Refuses to sell units that only blocked stock could supply. A sale within the backorder limit takes no goods yet, whereas a
-    /// fulfillment always does.
+    /// Refuses a sale that only blocked stock could supply: with 5 on hand and 3 blocked, 2 can be sold. An uncommitted hold may also use
+    /// the backorder limit and pre-ordered units, because its sale takes no goods yet, whereas a fulfillment does.
     fn check_not_blocked(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
             let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
@@ -279,7 +281,7 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
     }
 
-    /// Refuses to hand over units whose sale is stopped. Unlike a block, a stop-sale yields to no `force`.
+    /// Refuses to hand over units whose sale is stopped. Unlike a block, a stop-sale cannot be overridden with `force`.
     fn check_not_stopped(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
         let stopped = self.stopped_rows(hold);
         let short_line = |part: &LinePart| {
@@ -290,6 +292,7 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
     }
 
+    /// Refuses a sale that would take a row's lifetime total of sold units beyond `MAX_TOTAL`.
     fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         match parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL) {
             Some(part) => Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) }),
@@ -313,6 +316,7 @@ impl Inventory {
         if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
     }
 
+    /// The expired `parts` whose rows lack the stock to reserve them again.
     fn short_parts(&mut self, order: Option<OrderId>, parts: &[LinePart]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for part in parts {
@@ -325,7 +329,7 @@ impl Inventory {
         short
     }
 
-    /// The units of a row that an expired hold may reserve again, if it wants `qty`.
+    /// The units of a row that an expired hold can reserve again, including those already handed over for its `order`. It needs `qty`.
     pub(crate) fn reacquirable(&mut self, order: Option<OrderId>, row: RowSlot, qty: u64) -> i64 {
         let free = if self.is_off_sale(row) { 0 } else { self.sellable_for(row, qty).max(0) };
         free.saturating_add_unsigned(self.handed_over_early(order, None, row))
@@ -336,7 +340,7 @@ impl Inventory {
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
     }
 
-    /// Refuses a command on the hold of a request, which only the request may change so that the two always agree.
+    /// Refuses direct commands on the hold of a requested transfer. Only the transfer may change it, so that the two always agree.
     #[inline]
     pub(super) fn check_not_request_hold(&self, hold: HoldId) -> Result<(), Refusal> {
         if self.is_request_hold(hold) { Err(Refusal::UnknownHold { hold }) } else { Ok(()) }
@@ -351,7 +355,7 @@ impl Inventory {
         retry_or(self.has_content(hold.content, request), ix, hold.made_seq, exists)
     }
 
-    /// A command that ends all of a cart or a block is a retry if that has ended in the same way.
+    /// Recognises the retry of a command that ends a whole cart or block: the hold has already ended in a way that `is_same` accepts.
     #[inline]
     pub(super) fn retry_of_ending(
         &self,

@@ -46,6 +46,7 @@ impl Inventory {
         }
     }
 
+    /// Expires an overdue hold: frees its reserved units and its launch allowance, and expires its order if it has one.
     fn expire(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         let order = hold.order;
@@ -57,13 +58,8 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            self.unreserve(
-                step,
-                Attribution::default(),
-                row,
-                qty,
-                (MovementKind::Expired, cause.clone(), HoldKind::Reservation),
-            );
+            let expiry = (MovementKind::Expired, cause.clone(), HoldKind::Reservation);
+            self.unreserve(step, Attribution::default(), row, qty, expiry);
         }
         if order.is_some() {
             self.end_sold_units(ix, true);
@@ -81,7 +77,7 @@ impl Inventory {
         }
     }
 
-    /// Moves `qty` of a row from reserved back to available.
+    /// Books a release or an expiry, which moves `qty` from reserved to available. `held_as` says if the units were committed or blocked.
     pub(crate) fn unreserve(
         &mut self,
         step: &mut Step,
@@ -98,7 +94,7 @@ impl Inventory {
         });
     }
 
-    /// Marks an order as expired after its hold has expired.
+    /// Marks an order as expired after its hold has expired, and makes its deposits due for a refund.
     fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
             debug_assert_eq!(self.orders.get(ix).status, OrderStatus::Placed, "only an unpaid order expires");
@@ -108,8 +104,7 @@ impl Inventory {
         }
     }
 
-    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
-    /// open.
+    /// Finds an order, and expires it first if its hold is overdue, so that a command never sees an overdue order that is still open.
     pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<OrderSlot> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
@@ -131,7 +126,7 @@ impl Inventory {
         Some(ix)
     }
 
-    /// The hold of an unpaid order has sold nothing itself, so all of its units end as expired or released.
+    /// Turns the confirmed units of an unpaid order's hold into expired or released ones as that hold ends, because nothing was paid for.
     pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
         if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
             return;

@@ -1,4 +1,7 @@
-//! Expands the kits among the lines of a hold, and keeps track of which of its units belong to a kit.
+//! Expands the kits among the lines of a hold, and tracks which of its units belong to a kit.
+//!
+//! A *loose set* is a kit's worth of components that were ordered separately. A cart with 1 tea set of (1 pot, 2 cups), plus 1 pot and 2
+//! cups on their own, has 1 kit and 1 loose set. A stop-sale of the kit does not affect loose sets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +22,7 @@ impl ForcedRows {
 }
 
 impl Inventory {
-    /// Binds the groups and kits of a basket to rows. Returns `None` if it has neither.
+    /// Resolves a basket's groups and kits to lines with a store and a stocked item. Returns `None` if it has neither groups nor kits.
     #[inline]
     pub(crate) fn bind(
         &mut self,
@@ -37,7 +40,7 @@ impl Inventory {
         }
         let lines: Vec<SourcedLine> = lines.iter().cloned().map(SourcedLine::from).collect();
         self.source(terms, &lines, old, allow_partial).map(Some).map_err(|refusal| {
-            // A command without groups has the released refusal.
+            // Clients expect `InsufficientStock`, not `Unsourced`, from a request that names no group.
             let Refusal::Unsourced { lines, omitted } = refusal else { return refusal };
             let short = lines.into_iter().filter_map(|line| {
                 let Source::Store(store) = line.source else { return None };
@@ -53,15 +56,13 @@ impl Inventory {
         let mut forced = ForcedRows::default();
         for RowKey { store, item } in terms.forced {
             let parts = self.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
-            forced
-                .0
-                .entry(store.clone())
-                .or_default()
-                .extend(parts.map(|(part, _)| part).chain([item]).cloned());
+            let items = parts.map(|(part, _)| part).chain([item]).cloned();
+            forced.0.entry(store.clone()).or_default().extend(items);
         }
         forced
     }
 
+    /// The distinct kits among `items`, sorted, with their current components. A hold records them, because the catalog may change later.
     pub(crate) fn ordered_kits<'a>(
         &self,
         items: impl Iterator<Item = (&'a ItemId, u64)>,
@@ -73,19 +74,21 @@ impl Inventory {
         map_of(kits).into_iter().collect()
     }
 
+    /// Removes and returns the kits that were recorded for a cart, at its checkout or when its lines are replaced.
     pub(crate) fn take_cart_kits(&mut self, hold: HoldId) -> Vec<(ItemId, Components)> {
         let Some(kits) = self.recent.cart_kits().get(hold).cloned() else { return Vec::new() };
         self.recent_mut().cart_kits().remove(hold);
         kits
     }
 
+    /// Like [`Self::take_cart_kits`], for the cart's loose sets.
     pub(crate) fn take_cart_loose_sets(&mut self, hold: HoldId) -> Vec<(ItemId, u64)> {
         let Some(sets) = self.recent.cart_loose_sets().get(hold).cloned() else { return Vec::new() };
         self.recent_mut().cart_loose_sets().remove(hold);
         sets
     }
 
-    /// Lowers the loose sets of a cart or an order until it has at least these `kits`, as far as its units allow.
+    /// Reduces the loose sets recorded for a hold that has lost units, so that the loss falls on them before it falls on its `kits`.
     #[inline]
     pub(crate) fn lower_loose_sets(&mut self, ix: HoldSlot, kits: &[(ItemId, u64)]) {
         let hold = self.holds.get(ix);

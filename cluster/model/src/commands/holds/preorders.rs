@@ -1,9 +1,7 @@
-//! Promises against incoming stock. `reserve` and `sourcing` ask how much a request may take, and `transfer` tells when deliveries
-//! change.
+//! Pre-orders: holds that accept units from deliveries that have not arrived yet.
 //!
-//! A pre-order is a hold that accepts incoming units. Its row remembers how many promised units rest on deliveries, and that number never
-//! exceeds the row's shortage or its dated incoming units. When a pre-order ends, its delivery does not pass to holds that expect
-//! goods from the shelf.
+//! A row's `preordered` is the number of promised units that depend on deliveries. It never exceeds the row's shortage or its dated
+//! incoming units. When a pre-order ends, its share of a delivery does not pass to holds that expect goods from the shelf.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +14,7 @@ use crate::tables::{HoldLine, HoldSlot, RowSlot, TransferSlot, signed};
 use crate::{Cause, HoldId, HoldKind, Inventory, MovementKind, Record, Refusal, ShortLine};
 
 impl Inventory {
-    /// The incoming units of a row that a request with `terms` may be promised.
+    /// The units due on a row between now and the request's `accept_until`. It is 0 without that date, and for an immediate order.
     #[inline]
     pub(super) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
         let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
@@ -30,7 +28,7 @@ impl Inventory {
         self.transfers.due_within(row, self.clock.utc().0..=until)
     }
 
-    /// What a row's pre-ordered units will be once a request with `terms` has reserved `more`.
+    /// The row's pre-ordered units after a request reserves `more`. With 2 available and 10 due, reserving 5 adds 3.
     #[inline]
     pub(super) fn preordered_after(&self, terms: &Terms<'_>, row: RowSlot, more: u64) -> u64 {
         let before = self.extras.get(row).preordered;
@@ -43,7 +41,7 @@ impl Inventory {
         }
     }
 
-    /// Caps `preordered` at the units of the row's pre-orders, which are about to change by `change`.
+    /// Caps `preordered` at the units that pre-order holds will reserve on the row, once those have changed by `change`.
     #[inline]
     pub(super) fn capped_preorders(&self, row: RowSlot, preordered: u64, change: i64) -> u64 {
         if preordered == 0 || !self.rules().incoming_needs_consent {
@@ -66,7 +64,7 @@ impl Inventory {
         }
     }
 
-    /// Lets every open hold on a row with pre-ordered units wait for them, because older rules did not record which holds do.
+    /// Migration to model version 11: marks each open hold on a row with pre-ordered units as a pre-order. Older holds do not record it.
     pub(crate) fn mark_older_preorders(&mut self) {
         if self.extras.iter().all(|(_, extra)| extra.preordered == 0) {
             return;
@@ -82,8 +80,8 @@ impl Inventory {
         }
     }
 
-    /// Caps the pre-ordered units of the destination of transfer `ix`, which has just changed. A mistaken receipt that is undone
-    /// had supplied `restored` pre-ordered units.
+    /// Caps the pre-ordered units at the destination of transfer `ix`, which has just changed, and records the result in the ledger.
+    /// `restored` units are added first: those that a receipt had supplied before it was reversed.
     pub(crate) fn recheck_preorders(&mut self, step: &mut Step, ix: TransferSlot, restored: u64) {
         let (row, transfer) = (self.transfers.get(ix).to, self.transfers.get(ix).id);
         let mut extra = self.extras.get(row);
@@ -105,13 +103,14 @@ impl Inventory {
             });
         } else {
             // A cancelled transfer books its goods in the source store, and readers of this row must learn of the change too.
-            let what = (MovementKind::Expected, 0, Cause::Transfer { transfer });
+            let booking = (MovementKind::Expected, 0, Cause::Transfer { transfer });
             let row = self.kept_row(step, Attribution::default(), row);
-            self.book_with(step, Attribution::default(), row, what, |_, old| *old = extra);
+            self.book_with(step, Attribution::default(), row, booking, |_, old| *old = extra);
         }
     }
 
-    /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
+    /// Records a cart's place in a row's delivery queue, as the value of [`Self::arrived`] after which arrivals are for this cart. With 100
+    /// arrived and `preordered` at 8, including the cart's `qty` of 3, the place is 105.
     pub(super) fn remember_preorder(&mut self, cart: HoldId, row: RowSlot, qty: u64, preordered: u64) {
         let ahead = self.arrived(row) + signed(preordered) - signed(qty);
         let owner = self.owner_of_row(row);
@@ -127,6 +126,7 @@ impl Inventory {
         }
     }
 
+    /// The units that a row has ever received, by receipt or transfer. Places in the delivery queue are positions on this counter.
     fn arrived(&self, row: RowSlot) -> i64 {
         signed(self.rows.get(row).received.get() + self.rows.get(row).transferred_in.get())
     }
@@ -154,13 +154,13 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 
-    /// How many units of a cart's line can be sold without a delivery.
+    /// How many units of a cart's line can be sold without waiting for a delivery, given its place in the row's delivery queue.
     fn supplied(&self, cart: HoldId, line: &HoldLine) -> i64 {
         let (row, preordered) = (self.rows.get(line.row), self.extras.get(line.row).preordered);
         let backorders = row.backorder_limit.get();
         let in_turn = match self.recent.preorder_places().get((cart, line.row)) {
             Some(&ahead) => (self.arrived(line.row) - ahead - signed(line.confirmed)).min(row.on_hand()),
-            // The cart took its units from the shelf, and keeps its promise although the shelf has lost goods since.
+            // The cart reserved from the shelf, and keeps those units although the shelf has lost goods since.
             _ if row.shortage() > preordered + backorders => signed(line.reserved),
             // This includes a pre-order from before model version 8, or from before the event window.
             _ => row.on_hand(),

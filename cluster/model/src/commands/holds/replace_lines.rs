@@ -1,4 +1,4 @@
-//! Replaces what a cart reserves, all or nothing. It keeps its id and its deadline, and its own units count as available.
+//! Atomically replaces the lines of a cart. The cart keeps its id and its deadline, and its own units count as available to it.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
             merge_lines(&bound)?
         };
         if state.reserves_exactly(ix, &merged) {
-            // The same units can be more or fewer kits.
+            // No stock moves, but the same units may form other kits, count differently for a launch, or be forced.
             let has_other_kits = state.names_other_kits(ix, lines);
             if has_other_kits {
                 state.replace_cart_kits(ix, lines);
@@ -62,6 +62,7 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
         }
         state.check_hold_limits(merged.len(), None)?;
         let mut claims = state.claims(&merged, Some(ix))?;
+        // Lines with confirmed or released units stay in the hold, and count against the limit too.
         state.check_hold_limits(state.with_history(ix, &claims)?.len(), None)?;
         state.grant(step, terms, &mut claims, false)?;
         let new_lines = state.with_history(ix, &claims)?;
@@ -94,13 +95,8 @@ impl Inventory {
                 to_reserve.remove(&row);
             }
             if kept < had {
-                self.unreserve(
-                    step,
-                    releasing,
-                    row,
-                    had - kept,
-                    (MovementKind::Released, cause.clone(), HoldKind::Reservation),
-                );
+                let release = (MovementKind::Released, cause.clone(), HoldKind::Reservation);
+                self.unreserve(step, releasing, row, had - kept, release);
             }
         }
         for claim in claims.iter().filter(|claim| to_reserve.contains_key(&claim.line().row)) {
@@ -148,7 +144,7 @@ impl Inventory {
         Ok(lines)
     }
 
-    /// Whether `lines`, which have the units that a cart has already, name kits that it has not recorded.
+    /// Whether `lines`, which amount to the units that the cart already reserves, group them into other kits than the cart has recorded.
     fn names_other_kits(&self, ix: HoldSlot, lines: &[SourcedLine]) -> bool {
         let items = || lines.iter().map(|line| (&line.item, line.qty.get()));
         let (hold, kits) = (self.holds.get(ix), self.ordered_kits(items()));
@@ -158,6 +154,7 @@ impl Inventory {
                 || self.count_loose_sets(hold, &kits, items()) != self.loose_sets_of(hold))
     }
 
+    /// Replaces the kits and loose sets that are recorded for a cart with those of its new `lines`.
     fn replace_cart_kits(&mut self, ix: HoldSlot, lines: &[SourcedLine]) {
         let hold = self.holds.get(ix).id;
         self.take_cart_kits(hold);
@@ -183,7 +180,7 @@ impl Inventory {
         has_kits
     }
 
-    /// The same for their loose sets, once the cart has reserved its `items`.
+    /// Remembers a cart's loose sets (see `holds::kits`) until its checkout. The cart must have reserved its `items` already.
     pub(super) fn keep_cart_loose_sets<'a>(
         &mut self,
         ix: HoldSlot,

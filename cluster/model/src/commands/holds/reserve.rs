@@ -44,8 +44,9 @@ impl<'a> Handler<'a> for Reserve<'a> {
         let claims = &claims[..claims.len()
             - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
         let has_kits = state.keep_cart_kits(request.hold, basket.items());
-        let made = (state.content(self), state.new_deadline(request, state.config.retention.hold_ms));
-        let ix = state.make_hold(step, cx.by, request, made, claims);
+        let content = state.content(self);
+        let deadline = state.new_deadline(request, state.config.retention.hold_ms);
+        let ix = state.make_hold(step, cx.by, request, (content, deadline), claims);
         if has_kits {
             state.keep_cart_loose_sets(ix, basket.items());
         }

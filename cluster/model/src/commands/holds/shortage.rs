@@ -6,8 +6,8 @@
 //! A line is *short* if its item's sale is stopped, if its store has closed, or if its row is oversold and cannot cover it on top of the
 //! committed units. Incoming units cover only pre-orders. Other carts and unpaid orders do not count.
 //!
-//! Say that two carts have one lamp each, and a till sells one of the two lamps. Both carts can
-//! check out. The first payment takes the last lamp, and only then is the other line short.
+//! Say that two carts have one lamp each, and a till sells one of the two lamps. Both carts can check out. The first payment takes the
+//! last lamp, and only then is the other line short.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,6 @@ use crate::commands::Terms;
 use crate::tables::{HoldSlot, RowSlot, signed};
 use crate::{HoldKind, Inventory, Refusal, ShortLine, TradingState};
 
-/// A short line.
 #[derive(Clone, Copy)]
 pub struct Shortage {
     pub row: RowSlot,
@@ -26,7 +25,7 @@ pub struct Shortage {
 }
 
 impl Inventory {
-    /// Whether a hold may have a short line. Nearly always, this costs one comparison a line.
+    /// A cheap test that rules out short lines for most holds, so that the caller can skip [`Self::shortages`].
     #[inline]
     pub(crate) fn may_be_short(&self, ix: HoldSlot) -> bool {
         let hold = self.holds.get(ix);
@@ -41,18 +40,19 @@ impl Inventory {
                     .any(|(row, _)| self.rows.get(row).available < 0 || self.is_in_closed_store(row)))
     }
 
+    /// Whether a row's store is closed, which makes its lines short from model version 11 on.
     #[inline]
     pub(crate) fn is_in_closed_store(&self, row: RowSlot) -> bool {
         self.state_of_row(row) == TradingState::Closed && self.rules().closed_stores_are_short
     }
 
-    /// Whether these rules apply to a hold. One from before the raise may have a forced line without having recorded it.
+    /// Whether a hold is checked for short lines. A forced hold is not, nor is one from before model version 10, which may be forced too.
     pub(crate) fn is_checked(&self, ix: HoldSlot) -> bool {
         let hold = self.holds.get(ix);
         self.rules().short_lines_checked && !hold.is_forced && hold.made_seq > self.clock.version_10_after.0
     }
 
-    /// The short ones among the `wanted` units of a hold. Those that were `handed_over` need no stock.
+    /// The `wanted` quantities of a hold that their rows cannot cover. Units that were already `handed_over` need no stock.
     pub(crate) fn shortages(
         &self,
         ix: HoldSlot,
@@ -74,10 +74,11 @@ impl Inventory {
         wanted.filter_map(shortage).collect()
     }
 
-    /// The units that an oversold row has for the next buyer to pay.
+    /// The units that a row can give to the next buyer who pays: on hand and the backorder limit, less blocked and committed units, plus
+    /// incoming units for a buyer who accepts them. `None` means that the row has enough for all its holds.
     fn cover_if_oversold(&self, ix: RowSlot, accepts_incoming: bool) -> Option<u64> {
         let (row, extra) = (self.rows.get(ix), self.extras.get(ix));
-        // Only committed units can be picked.
+        // Carts and unpaid orders do not count, because only committed units can be picked.
         let taken = extra.blocked + extra.committed;
         #[cfg(feature = "planted-bugs")]
         let taken = if crate::planted::is(crate::planted::Bug::RefundedForGoodsThatAreThere) {
@@ -113,21 +114,22 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 
-    /// Whether a line on `row` makes its hold a forced one.
+    /// Whether `row` is among the `forced` rows, so that its hold is marked as forced. Holds record that from model version 10 on.
     pub(super) fn is_recorded_as_forced(&self, forced: &ForcedRows, row: RowSlot) -> bool {
         let row = self.rows.get(row);
         self.rules().short_lines_checked
             && forced.contains(self.stores.text(row.store), self.items.text(row.item))
     }
 
-    /// Whether a line that a replacement keeps from the hold `old` may be the one that was forced.
+    /// Whether a line kept from hold `old` makes the new hold forced. A hold does not record which line was forced, so any oversold one
+    /// does.
     pub(super) fn stays_forced(&self, old: HoldSlot, row: RowSlot) -> bool {
         self.rules().short_lines_checked
             && !self.is_checked(old)
             && self.rows.get(row).is_oversold(self.extras.get(row).preordered)
     }
 
-    /// Follows a replacement that keeps all lines of a hold, but may force one. Returns whether that changes the hold.
+    /// Marks a reservation as forced if a replacement with unchanged quantities forces one of its lines. Returns whether it changed.
     pub(crate) fn force_in_place(&mut self, ix: HoldSlot, terms: &Terms<'_>) -> bool {
         let (hold, forced) = (self.holds.get(ix), self.forced_rows(terms));
         let is_change = !hold.is_forced

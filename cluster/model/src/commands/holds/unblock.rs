@@ -42,33 +42,33 @@ impl<'a> Handler<'a> for Unblock<'a> {
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let ix = cx.hold(self.hold)?;
         let by = cx.by.with_note(self.reason, self.reference);
-        let (part, end) = (&self.part, self.end());
+        let end = self.end();
         let hold = state.holds.get(ix);
         if hold.kind != HoldKind::Block {
             return Err(Refusal::NotABlock { hold: hold.id });
         }
-        // A part of a block that has ended in the same way is refused below, for exceeding it.
+        // If the block has already ended in the same way, this is a partial request, which is refused below for exceeding the block.
         if hold.ended_by != Some(end) {
             state.check_open(ix)?;
-            state.check_conditions(self.conditions, ix, part.lines)?;
+            state.check_conditions(self.conditions, ix, self.part.lines)?;
         }
         if self.write_off {
-            state.write_off(step, by, ix, part.merged()?, cx.timing)
+            state.write_off(step, by, ix, self.part.merged()?, cx.timing)
         } else {
-            state.release_parts(step, by, ix, part.merged()?, end)
+            state.release_parts(step, by, ix, self.part.merged()?, end)
         }
     }
 }
 
 impl Unblock<'_> {
-    /// A block that was written off is stored as confirmed.
+    /// How this command ends the block. A write-off is stored as a confirm, because its units leave on hand.
     const fn end(&self) -> EndedBy {
         if self.write_off { EndedBy::Confirm } else { EndedBy::Release }
     }
 }
 
 impl Inventory {
-    /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
+    /// Removes blocked units from on hand. They count as an adjustment, so that a row's lifetime totals still add up to on hand.
     pub(crate) fn write_off(
         &mut self,
         step: &mut Step,
@@ -83,13 +83,11 @@ impl Inventory {
             self.check_on_hand(&parts)?;
         }
         for part in &parts {
-            self.check_overflow(
-                part.row,
-                0,
-                (self.rows.get(part.row).adjusted - signed(part.qty)).unsigned_abs(),
-            )?;
+            let adjusted_total = self.rows.get(part.row).adjusted - signed(part.qty);
+            self.check_overflow(part.row, 0, adjusted_total.unsigned_abs())?;
         }
-        let (cause, block_reason) = (self.cause_of_hold(ix), self.block_reason(self.holds.get(ix)).cloned());
+        let cause = self.cause_of_hold(ix);
+        let block_reason = self.block_reason(self.holds.get(ix)).cloned();
         let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
         for part in &parts {
             let row = self.kept_row(step, by, part.row);
@@ -102,6 +100,7 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
+    /// Refuses to write off more units than a row has on hand.
     fn check_on_hand(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
             let available = self.rows.get(part.row).on_hand();

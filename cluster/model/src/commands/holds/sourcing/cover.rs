@@ -1,4 +1,5 @@
-//! Steps 1 and 2 of sourcing: binds each demand that a single store can supply.
+//! Steps 1 and 2 of sourcing: binds each *demand* (an item and quantity from a group) that one *candidate* store can supply, or *cover*, in
+//! full. An *offer* is what one candidate has for one demand. A *penalty* ranks stores that cover equally many demands.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -13,7 +14,7 @@ use crate::{Inventory, Line, Refusal, StoreId};
 const WINDOW_PAIRS: usize = 10_000;
 
 impl Plan<'_> {
-    /// Leaves each demand with the store that has picked it, if that has all of it. Otherwise a change of rank would undo the pick.
+    /// Binds each demand to the store that has already picked it for `order`, if that store covers it, so that re-sourcing keeps the pick.
     pub(super) fn bind_picked(&mut self, inventory: &mut Inventory, order: OrderSlot) -> Result<(), Refusal> {
         let mut picked = BTreeMap::<StoreId, BTreeSet<RowSlot>>::new();
         for Line { store, item, .. } in &inventory.orders.get(order).progress().picks {
@@ -51,7 +52,8 @@ impl Plan<'_> {
         Ok(())
     }
 
-    /// Step 1. From the first store with a penalty on, those that cover equally many demands take their turns by penalty.
+    /// Step 1: lets the stores that are already in use take the demands that they cover, in group order. From the first store with a
+    /// penalty on, stores that cover equally many demands go in order of penalty.
     fn cover_from_used(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
         let (mut waiting, mut first_by_count) = (Vec::new(), BTreeMap::new());
         for candidate in 0..self.candidates.len() {
@@ -74,7 +76,7 @@ impl Plan<'_> {
         Ok(())
     }
 
-    /// Step 2 among the candidates of `window`.
+    /// Step 2, the greedy set cover: repeatedly binds to the store in `window` that covers the most unbound demands.
     fn cover_window(&mut self, inventory: &mut Inventory, window: Range<usize>) -> Result<(), Refusal> {
         let mut unbound = self.unbound().filter(|demand| !demand.is_sold_out).count();
         // What a store covers only shrinks, so it is counted again only if its last count would win.
@@ -100,19 +102,15 @@ impl Plan<'_> {
             if self.store_penalty(inventory, best) == Penalty::NONE {
                 unbound -= self.bind_whole(best);
             } else {
-                self.bind_tied(
-                    inventory,
-                    best..window.end,
-                    &mut counts[best - window.start..],
-                    &mut unbound,
-                )?;
+                let remaining_counts = &mut counts[best - window.start..];
+                self.bind_tied(inventory, best..window.end, remaining_counts, &mut unbound)?;
             }
         }
         Ok(())
     }
 
-    /// Uses the stores that cover as many demands as the first of `candidates`, by penalty, for as long as they do. A store's penalty
-    /// changes only with its count, so one ranking serves all of these rounds.
+    /// Breaks a tie in step 2. The stores that cover as many demands as the first of `candidates` are bound in order of penalty, each only
+    /// if it still covers that many. A store's penalty changes only with its count, so one ranking serves all of these rounds.
     fn bind_tied(
         &mut self,
         inventory: &mut Inventory,
@@ -161,6 +159,7 @@ impl Plan<'_> {
         self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer))
     }
 
+    /// Whether the offer's demand is unbound, and the offer can supply all of it from the kind of supply that is being counted.
     fn is_covered_by(&self, offer: &Offer) -> bool {
         let demand = &self.demands[offer.demand];
         // A line that may be split takes what the live stores have before it takes any unit from a silent one.

@@ -66,7 +66,7 @@ struct Demand<'a> {
 }
 
 impl Demand<'_> {
-    /// What examining one store counts against the budget.
+    /// What examining one store for this demand costs, in pairs of the command's budget.
     fn weight(&self) -> usize {
         self.kit.as_ref().map_or(1, |components| components.len() * PAIRS_PER_COMPONENT)
     }
@@ -146,7 +146,7 @@ struct Shortfall {
 }
 
 impl Inventory {
-    /// Returns lines that all name a store. It changes nothing. When a hold's lines are replaced, `old` is its slot.
+    /// Chooses stores for the lines that name a group, and expands kits. It reserves nothing. `old` is the hold being replaced, if any.
     ///
     /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
     pub(crate) fn source(
@@ -171,12 +171,13 @@ impl Inventory {
             let unranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
             if plan.shortfall < shortfall { unranked } else { ranked }
         };
-        // A partial hold can be bound to a row that has nothing.
+        // Narrowing skips stores without stock, so it is off for a partial hold, which can be bound to an empty row.
         let result = search(!allow_partial);
         debug_assert_eq!(result, search(false), "narrowing changes no result");
         result
     }
 
+    /// Runs the steps in the module's description on `plan`. Returns the bound lines, or a refusal that lists the short ones.
     fn run_plan(
         &mut self,
         plan: &mut Plan<'_>,
@@ -209,7 +210,7 @@ impl Inventory {
             }
         }
         let bound = plan.lines(self, lines);
-        // A part of a kit is no use, so a partial hold leaves out a kit of which there is not one.
+        // An incomplete kit is useless, so a partial hold omits a kit that no store can supply even once.
         if allow_partial && !bound.is_empty() {
             short.retain(|line| self.catalog.components(&line.item).is_none());
         }
@@ -254,19 +255,16 @@ impl Inventory {
         Ok(short)
     }
 
-    /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
-    /// that sourcing again after a short pick leaves the store.
+    /// A row's [`Supply`] for this command. The replaced hold's `own` units count only as far as the row still has them, so that an order
+    /// moves to another store after a short pick.
     fn free_for_sourcing(&mut self, terms: &Terms<'_>, ix: RowSlot, own: u64, is_silent: bool) -> Supply {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
         let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(terms, ix));
         let limit = row.backorder_limit.get();
         let beyond_shelf =
             if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
-        let most = if row.retired || self.is_off_sale(ix) || (is_silent && terms.live_only) {
-            own
-        } else {
-            MAX_TOTAL
-        };
+        let takes_no_more = row.retired || self.is_off_sale(ix) || (is_silent && terms.live_only);
+        let most = if takes_no_more { own } else { MAX_TOTAL };
         let mut supply = beyond_shelf.map(|more| {
             row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
         });
@@ -277,7 +275,7 @@ impl Inventory {
         supply
     }
 
-    /// Replaces the forced kits with their components, because they need no stock.
+    /// Replaces each forced kit with its components. A forced line needs no stock, so there is nothing to source for the kit as a whole.
     fn open_forced_kits<'a>(
         &self,
         terms: &Terms<'_>,
@@ -290,17 +288,10 @@ impl Inventory {
         for line in lines {
             match &line.source {
                 Source::Store(store) if forced.contains(store, &line.item) => {
-                    let parts = components_of(
-                        &line.item,
-                        self.stocked_components(&line.item).as_ref(),
-                        line.qty.get(),
-                    )?
-                    .into_iter();
-                    opened.extend(parts.map(|(item, qty)| SourcedLine {
-                        source: line.source.clone(),
-                        item,
-                        qty,
-                    }));
+                    let kit = self.stocked_components(&line.item);
+                    for (item, qty) in components_of(&line.item, kit.as_ref(), line.qty.get())? {
+                        opened.push(SourcedLine { source: line.source.clone(), item, qty });
+                    }
                 }
                 Source::Store(_) | Source::Group { .. } => opened.push(line.clone()),
             }
@@ -319,8 +310,8 @@ impl<'a> Plan<'a> {
         old: Option<HoldSlot>,
         may_narrow: bool,
     ) -> Result<Self, Refusal> {
-        let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
-            (Vec::with_capacity(lines.len()), Vec::new());
+        let mut demands: Vec<Demand<'a>> = Vec::with_capacity(lines.len());
+        let mut members: Vec<&'a [StoreId]> = Vec::new();
         let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
         let mut named_groups = Vec::new();
         for SourcedLine { source, item, qty } in lines {
@@ -406,7 +397,8 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// The shortfall, if ranking may have caused it. One demand's store matters to another only if they can share a row.
+    /// The plan's shortfall, if ranking by penalty may have caused it, in which case the caller tries again without ranking. An uncovered
+    /// demand counts only if demands can share a row, because otherwise one demand's store cannot affect another's.
     fn into_avoidable_shortfall(self) -> Option<Shortfall> {
         let Shortfall { is_unfinished, excess_lines, uncovered, .. } = self.shortfall;
         let may_share_rows = self.stock.is_some() || self.groups.len() > 1;
@@ -418,7 +410,7 @@ impl<'a> Plan<'a> {
         self.demands.iter().filter(|demand| demand.bound.is_empty())
     }
 
-    /// The penalty for taking `qty` of a demand from one store. Each component of a kit must be found, so each counts.
+    /// The ranking penalty for taking `qty` of a demand from one store; lower is better. A kit's is the sum over its components.
     #[inline]
     fn penalty(
         &self,
@@ -444,6 +436,7 @@ impl<'a> Plan<'a> {
         penalty
     }
 
+    /// Assigns `qty` of a demand to a store, marks that store as used, and deducts the units from what other demands can take of the row.
     fn bind(&mut self, demand: usize, (candidate, row): (usize, RowSlot), qty: u64) {
         self.demands[demand].bound.push((candidate, qty));
         let Candidate { is_used, offers, .. } = &mut self.candidates[candidate];
@@ -504,6 +497,7 @@ fn rank_stores<'a>(mut groups: Vec<Vec<&'a StoreId>>) -> (Vec<&'a StoreId>, Vec<
     (ranked, members)
 }
 
+/// Subtracts `units` from every kind of supply.
 fn without(supply: Supply, units: u64) -> Supply {
     supply.map(|free| free.saturating_sub(units))
 }

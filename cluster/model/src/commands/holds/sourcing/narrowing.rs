@@ -1,7 +1,7 @@
 //! Leaves out of a plan the stores that have nothing to offer, so that a sold-out item costs the same in a group of any size.
 //!
 //! A row can offer units if the supply index has it, if the replaced hold or an overdue hold reserves some, or if the order has
-//! handed some over. Other rows change no result, except for the commands that [`Inventory::freed_stores`] names. Debug builds
+//! handed some over. Other rows change no result, except where [`Inventory::freed_stores`] returns `None`. Debug builds
 //! source each command a second time without narrowing, and compare.
 
 use std::collections::BTreeMap;
@@ -15,7 +15,8 @@ use crate::tables::{Hold, HoldSlot};
 use crate::{Inventory, StoreId};
 
 impl Inventory {
-    /// Marks the demands that are sold out. If few stores can offer anything, it also returns those of each group, in its order.
+    /// Marks the demands that no store can supply as sold out. If only a few stores have any of the items, returns each group reduced to
+    /// those stores, in the group's order. `None` means that all stores must be examined.
     pub(super) fn narrow<'a>(
         &self,
         terms: &Terms<'_>,

@@ -15,7 +15,7 @@ const STAGE_ENDS: [usize; 3] = [1, 2, 32];
 const USUAL_OFFERS: usize = 16;
 
 impl Plan<'_> {
-    /// Computes the offers of the first of `candidates`, if it has none yet, and of the others in its stage.
+    /// Ensures that the first of `candidates` has its offers. The others up to the next of [`STAGE_ENDS`] are loaded in the same batch.
     #[inline]
     pub(super) fn load_stage(
         &mut self,
@@ -29,7 +29,7 @@ impl Plan<'_> {
         self.load_offers(inventory, candidates.start..stages.fold(candidates.end, usize::min))
     }
 
-    /// Computes the offers of those of `candidates` that have none yet.
+    /// Computes what each of `candidates` can supply for each unbound demand, unless that is known. Fails if it exhausts the budget.
     pub(super) fn load_offers(
         &mut self,
         inventory: &mut Inventory,
@@ -70,17 +70,15 @@ impl Plan<'_> {
             }
             for (candidate, row) in rows.drain(..) {
                 if let Some(free) = self.supply_of(inventory, candidate, row) {
-                    self.candidates[candidate].offers.get_or_insert_default().push(Offer {
-                        demand,
-                        row,
-                        free,
-                    });
+                    let offer = Offer { demand, row, free };
+                    self.candidates[candidate].offers.get_or_insert_default().push(offer);
                 }
             }
         }
         Ok(())
     }
 
+    /// Charges `pairs` examined (demand, store) pairs to the command's budget, and refuses the command if that is exhausted.
     fn spend(&mut self, pairs: usize) -> Result<(), Refusal> {
         if let Some(left) = &mut self.budget {
             *left = left.checked_sub(pairs as u64).ok_or(Refusal::TooManyPairs { got: self.pairs })?;
@@ -88,7 +86,7 @@ impl Plan<'_> {
         Ok(())
     }
 
-    /// Adds the offers for a kit. `stores` has interned numbers and candidate positions.
+    /// Adds an offer for a kit in each store that has rows for all components. `stores` pairs interned store ids with candidate positions.
     fn load_kit_offers(
         &mut self,
         inventory: &mut Inventory,
@@ -96,7 +94,7 @@ impl Plan<'_> {
         kit: &Components,
         stores: &[(u32, usize)],
     ) {
-        // The components of a kit that is stopped as a whole stay on sale.
+        // A stop-sale of the kit is not on its components' rows, which stay on sale, so it must be checked here.
         if inventory.stop_sale(self.demands[demand].item).is_some() {
             return;
         }
@@ -144,6 +142,7 @@ impl Plan<'_> {
         }
     }
 
+    /// Updates the cached supply of one offer from [`Self::supply_left`], if its demand is still unbound.
     pub(super) fn refresh(&mut self, candidate: usize, position: usize) {
         let offer = &self.offers(candidate)[position];
         if self.demands[offer.demand].bound.is_empty() {

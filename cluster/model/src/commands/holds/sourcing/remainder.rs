@@ -8,7 +8,7 @@ use crate::tables::{RowSlot, signed};
 use crate::{Inventory, UnsourcedLine};
 
 impl Plan<'_> {
-    /// The demands that `cover` has left, by priority, each with the candidates and positions of its offers. All of those are loaded.
+    /// The demands that steps 1 and 2 left unbound, by priority. Each has its offers, as (candidate, position in its list of offers).
     pub(super) fn unbound_offers(&self) -> Vec<(usize, Vec<(usize, usize)>)> {
         if self.unbound().next().is_none() {
             return Vec::new();
@@ -25,7 +25,7 @@ impl Plan<'_> {
         self.priority.iter().filter_map(|&demand| Some((demand, lists[demand].take()?))).collect()
     }
 
-    /// Binds a demand that no single store can supply, or returns it as short.
+    /// Binds a remaining demand by splitting it if that is allowed, or else to the best single store. Returns the line if it is short.
     pub(super) fn bind_rest(
         &mut self,
         inventory: &Inventory,
@@ -48,13 +48,8 @@ impl Plan<'_> {
             self.shortfall.missing_units.saturating_add(requested.saturating_sub(available));
         if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
             let (source, item) = (source.clone(), item.clone());
-            return Some(UnsourcedLine {
-                source,
-                item,
-                requested,
-                available: signed(available),
-                launch: None,
-            });
+            let available = signed(available);
+            return Some(UnsourcedLine { source, item, requested, available, launch: None });
         }
         if may_split && available > 0 {
             self.split(inventory, demand, offers);
@@ -69,11 +64,8 @@ impl Plan<'_> {
             // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
             let rank = |offer @ ((candidate, _), free): &&((usize, RowSlot), Supply)| {
                 let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
-                (
-                    Reverse(supply),
-                    self.candidates[*candidate].is_silent,
-                    self.penalty(inventory, demand, offer, requested),
-                )
+                let is_silent = self.candidates[*candidate].is_silent;
+                (Reverse(supply), is_silent, self.penalty(inventory, demand, offer, requested))
             };
             let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
             self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
@@ -81,7 +73,8 @@ impl Plan<'_> {
         None
     }
 
-    /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
+    /// Splits a demand across stores. It exhausts each kind of [`Supply`] before the next, and within a kind prefers live stores, then
+    /// stores already in use, then the largest offers.
     fn split(&mut self, inventory: &Inventory, demand: usize, mut offers: Vec<((usize, RowSlot), Supply)>) {
         let mut missing = self.demands[demand].qty;
         for kind in LIVE..=ALL {
