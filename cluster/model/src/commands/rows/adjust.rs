@@ -34,6 +34,7 @@ impl<'a> Handler<'a> for Adjust<'a> {
         let by = cx.by.with_note(self.reason, self.reference);
         let delta = self.delta;
         let fits = |row: &Row| delta > 0 || row.available.saturating_add(delta) >= 0;
+        // A decision cannot take `available` below 0, but it may use the units of overdue holds by expiring them.
         if !cx.timing.is_fact() && !fits(state.rows.get(ix.slot())) {
             let available =
                 state.rows.get(ix.slot()).available.saturating_add_unsigned(state.due_on(ix.slot()));

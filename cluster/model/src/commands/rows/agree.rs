@@ -1,6 +1,6 @@
-//! Records the book entries of an import that agree with the balances, and forgets old ones. Neither writes to the ledger.
+//! Records an *agreement*: the rows whose imported counts match their balances. Each row gets an *entry* there instead of a movement.
 //!
-//! `booking::agreed_counts` gives an entry its movement when a late fact needs it.
+//! `booking::agreed_counts` books an entry as a movement when a late fact depends on it.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
 use crate::tables::RowSlot;
@@ -10,7 +10,7 @@ use crate::{
     Role, Seq, Target, UtcMillis,
 };
 
-/// Records those of the rows that still agree. The caller learns which from the state, and counts the others.
+/// Rows that have changed since the caller compared them are skipped. The caller finds those in the state, and sends counts for them.
 pub struct Agree<'a> {
     pub rows: &'a AgreedRows,
 }
@@ -31,6 +31,7 @@ impl<'a> Handler<'a> for Agree<'a> {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
         let request = self.rows;
+        // This command is never refused: the caller sends ordinary counts for the rows that it does not record.
         let done = Ok(Success::applied(OutcomeRef::Ticked));
         let is_past = request.occurred_at <= state.clock.utc().0;
         let Some(store) = state.stores.find(request.store.as_str()).filter(|_| is_past) else { return done };
@@ -64,14 +65,16 @@ impl<'a> Handler<'a> for Agree<'a> {
 }
 
 impl Inventory {
+    /// The store's agreement with the run and time of `request`. A large import adds to one agreement in several commands.
     fn find_agreement(&self, store: u32, request: &AgreedRows) -> Option<AgreementPlace> {
         let mut all = self.agreements.of_store(store).iter();
         let position =
-            all.position(|it| (it.run, it.terms.occurred_at) == (request.run, request.occurred_at))?;
+            all.position(|known| (known.run, known.terms.occurred_at) == (request.run, request.occurred_at))?;
         Some(AgreementPlace { store, position })
     }
 
-    /// Whether the row has not moved since the look-up, and the entry would be its latest count.
+    /// Whether row `ix` may join the agreement: it has not changed since the caller read it, and it has no later count or agreement.
+    /// `known` is the request's agreement, if an earlier command has created it.
     fn still_agrees(
         &self,
         ix: RowSlot,
@@ -95,17 +98,18 @@ impl Inventory {
             && self.agreements_of_row(ix).next_back().is_none_or(follows)
     }
 
-    /// Works towards forgetting the store's oldest agreement if that is past its retention, or if the store has no room for another.
+    /// Evicts a bounded part of the store's oldest agreement, if that is past its retention or the store has reached its limit.
     fn forget_old_agreement(&mut self, store: u32) {
         let all = self.agreements.of_store(store);
         let retention_ms = AGREEMENT_RETENTION_MS.max(self.config.event_window_ms);
-        let is_old = all.first().is_some_and(|it| self.is_past_window(it.terms.recorded_at, retention_ms));
+        let is_old =
+            all.first().is_some_and(|oldest| self.is_past_window(oldest.terms.recorded_at, retention_ms));
         if is_old || all.len() >= MAX_STORE_AGREEMENTS {
             self.forget_agreement(AgreementPlace { store, position: 0 }, MAX_AGREEMENT_ROWS);
         }
     }
 
-    /// Forgets the agreements that are dated after `time`, so that their rows' counts can be moved like any other.
+    /// Evicts the agreements dated after `time`. That moves their entries into the timeline, where they can be redated like other counts.
     #[cold]
     pub(super) fn forget_agreements_after(&mut self, time: UtcMillis) {
         for store in (0..).take(self.stores.len()) {
@@ -116,7 +120,8 @@ impl Inventory {
         }
     }
 
-    /// Moves up to `limit` entries that are their rows' latest counts into the timeline, and removes the agreement if those were all.
+    /// Evicts an agreement in steps. Rows whose latest count it is keep that time in the timeline, and one call moves at most `limit` of
+    /// them. The agreement is removed once a call finds fewer than that.
     fn forget_agreement(&mut self, place: AgreementPlace, limit: usize) {
         let (agreement, roster) = (self.agreements.get(place), self.rows.roster(place.store));
         let later = &self.agreements.of_store(place.store)[place.position + 1..];

@@ -1,7 +1,7 @@
 //! Creates a stock row.
 
 use crate::commands::booking::book::out_of_range;
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RowName, Step, Success};
+use crate::commands::{Context, Decision, Handler, RowName, Step, Success};
 use crate::{CatalogRefusal, Effect, Inventory, MAX_TOTAL, Properties, Refusal, Role, Target};
 
 pub struct CreateRow<'a> {
@@ -33,6 +33,6 @@ impl<'a> Handler<'a> for CreateRow<'a> {
         if opening > MAX_TOTAL {
             return Err(out_of_range(name.key()));
         }
-        Ok(Success::applied(OutcomeRef::Row(state.create_row(step, cx.by, name, opening).slot())))
+        Ok(Success::applied(state.create_row(step, cx.by, name, opening).slot()))
     }
 }

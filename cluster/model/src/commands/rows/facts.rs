@@ -1,9 +1,8 @@
-//! Sales, receipts and counts. A balance depends on when facts occurred
-//! and not on their arrival order:
+//! Books sales, receipts and counts. A balance depends on when these facts occurred, and not on the order in which they arrive:
 //!
 //! > on hand = what the latest count saw + every change that occurred after that count
 //!
-//! `state::count_lookup` is the leader's part of a late count.
+//! For a late count, the leader reads the row's history from the ledger before it proposes the command: see `state::count_lookup`.
 
 use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
@@ -27,6 +26,7 @@ pub enum Placement {
 }
 
 impl Inventory {
+    /// Applies a reported count. It resolves the code or alias to a row, creates a missing row if the rules allow it, and books the count.
     pub(crate) fn report_count(
         &mut self,
         step: &mut Step,
@@ -43,7 +43,8 @@ impl Inventory {
         {
             return Err(crate::MergeRefusal::EarlierCount(item).into());
         }
-        let (item, named) = (&self.stocked_as(store, &item), RowName { store, item: fact.item });
+        let item = &self.stocked_as(store, &item);
+        let named = RowName { store, item: fact.item };
         if self.catalog.tags(item).untracked {
             return Ok(self.success_on(named));
         }
@@ -60,14 +61,10 @@ impl Inventory {
                 let past = self.past_count(fact, as_of_seq)?;
                 let ix = self.create_row(step, by, name, 0);
                 // A new row has no history, so nothing can refuse the count from here on.
-                let (row_number, read_at) =
-                    (Some(self.rows.get(ix.slot()).number.get()), self.clock.last_seq);
-                let past = past.map(|past| PastCount {
-                    row_number,
-                    read_at,
-                    history: RowHistory::SeenByCount(0),
-                    ..past
-                });
+                let row_number = Some(self.rows.get(ix.slot()).number.get());
+                let read_at = self.clock.last_seq;
+                let history = RowHistory::SeenByCount(0);
+                let past = past.map(|past| PastCount { row_number, read_at, history, ..past });
                 (ix, Some(past.map_or(CountLookup::OnArrival, CountLookup::Past)))
             }
         };
@@ -75,7 +72,7 @@ impl Inventory {
         Ok(self.success_on(named))
     }
 
-    /// The result of a fact, with the row that it has named or what stands in for that.
+    /// The response to a fact: the named row, or a synthetic view if the name has no row, as for a kit or a barcode.
     pub(crate) fn success_on(&self, name: RowName<'_>) -> Success {
         let row = self.find_row(name.store, name.item);
         Success::applied(
@@ -94,8 +91,8 @@ impl Inventory {
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
     ) -> Result<(), Refusal> {
-        let (is_counted, occurred_at) =
-            (self.check_change(ix.slot(), fact, qty, receipt_kind)?, self.stated_time(fact));
+        let is_counted = self.check_change(ix.slot(), fact, qty, receipt_kind)?;
+        let occurred_at = self.stated_time(fact);
         let qty = qty.get();
         let (kind, delta) = match receipt_kind {
             None => (MovementKind::Sold, -signed(qty)),
@@ -144,6 +141,8 @@ impl Inventory {
         Ok(is_counted)
     }
 
+    /// Books a `Counted` movement that sets on hand to `counted` plus the changes that occurred after the count. For example, a count of 10
+    /// at 09:00 that arrives after a sale of 4 at 10:00 leaves 6. A count older than the row's latest is booked with quantity 0.
     pub(crate) fn book_count(
         &mut self,
         step: &mut Step,
@@ -157,10 +156,9 @@ impl Inventory {
         let (placement, occurred_at) = match self.past_count(fact, as_of_seq)? {
             None => (Placement::Now, None),
             Some(past) => {
-                let occurred_at = if let CountTime::Seen { at, .. } = past.time {
-                    Some(at)
-                } else {
-                    fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)))
+                let occurred_at = match past.time {
+                    CountTime::Seen { at, .. } => Some(at),
+                    time => fact.occurred_at.filter(|_| matches!(time, CountTime::Stated(_))),
                 };
                 let time = match past.time {
                     CountTime::Stated(at) if self.rules().counts_keep_position => CountTime::Placed {
@@ -260,10 +258,10 @@ impl Inventory {
 
     /// The time at which the store says that a sale or receipt occurred, or `None` if it gave no time or a future one.
     fn stated_time(&self, fact: &FactRef<'_>) -> Option<UtcMillis> {
-        let (now, _) = self.clock.utc();
-        fact.occurred_at.filter(|time| *time <= now)
+        fact.occurred_at.filter(|time| *time <= self.clock.utc().0)
     }
 
+    /// The cause to record on a fact's movement. Without a time and a receipt kind, the plainer `Event` or `Row` cause is enough.
     fn cause_of_fact(
         &self,
         ix: RowSlot,
@@ -279,6 +277,7 @@ impl Inventory {
         Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
     }
 
+    /// Refuses a late count as stale if the leader looked up the history of another row than the one that `item` resolves to.
     pub(crate) fn check_lookup_row(
         &self,
         store: &StoreId,
@@ -287,10 +286,7 @@ impl Inventory {
     ) -> Result<(), Refusal> {
         let row_number =
             self.find_row(store, &self.stocked_as(store, item)).map(|ix| self.rows.get(ix).number.get());
-        if matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
-            Err(Refusal::StaleLookup)
-        } else {
-            Ok(())
-        }
+        let is_stale = matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number);
+        if is_stale { Err(Refusal::StaleLookup) } else { Ok(()) }
     }
 }

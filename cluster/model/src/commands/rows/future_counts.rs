@@ -19,6 +19,7 @@ const MAX_LISTED_ITEMS: usize = 200;
 const NOTICE_CODE: &str = "count_in_future";
 
 impl Inventory {
+    /// Redates counts if the cluster's UTC offset has jumped from `old_offset_ms` by more than the clocks of two leaders normally differ.
     #[inline]
     pub(crate) fn follow_clock_step(&mut self, old_offset_ms: i64) {
         let step_ms = self.clock.utc().1.saturating_sub(old_offset_ms);
@@ -32,7 +33,8 @@ impl Inventory {
         }
     }
 
-    /// Moves the counts that are now in the future along with the clock. That reads every counted row once.
+    /// Shifts the counts that a backward clock step has left in the future by the same (negative) `step_ms`. It keeps their original times
+    /// for [`Self::restore_moved_counts`], and scans every counted row.
     #[cold]
     fn move_counts_back(&mut self, step_ms: i64) {
         self.forget_agreements_after(UtcMillis(self.clock.utc().0.0.saturating_add(MAX_CLOCK_STEP_MS)));
@@ -48,7 +50,7 @@ impl Inventory {
         }
     }
 
-    /// If the clock returns to where it was, then the step back was the mistake, and the counts had their right times.
+    /// Gives redated counts their original times if a forward step returns the clock to where it was: the step back was the mistake.
     #[cold]
     fn restore_moved_counts(&mut self, step_ms: i64) {
         for (ix, (original, moved)) in self.standing_moves() {
@@ -60,7 +62,7 @@ impl Inventory {
         }
     }
 
-    /// The original and the moved count of each row that has not been counted since.
+    /// The original and the new time of each count that was redated within the event window and is still its row's latest.
     fn standing_moves(&self) -> BTreeMap<RowSlot, (CountTime, CountTime)> {
         let standing = self.recent.redated_counts().filter(|&(at, count)| {
             !self.is_past_window(at, self.config.event_window_ms)
@@ -69,14 +71,14 @@ impl Inventory {
         standing.filter_map(|(_, count)| Some((count.row, count.original.zip(count.moved)?))).collect()
     }
 
-    /// Repairs what earlier model versions have left. Balances may be wrong already, so each store is asked to count again.
+    /// Redates the future counts left by model versions below 9. Balances may be wrong already, so a notice asks each store to recount.
     pub(crate) fn repair_future_counts(&mut self, step: &mut Step) {
         let assumed = UtcMillis(self.clock.utc().0.0.saturating_sub(ASSUMED_AGE_MS));
         let mut doubtful: BTreeMap<StoreId, BTreeSet<ItemId>> = BTreeMap::new();
         for (ix, times) in self.timeline.rows() {
             let Some(count) = times.latest_count else { continue };
             let has_absorbed = self.is_in_future(count) && !matches!(count, CountTime::Committed { .. });
-            // A count takes a sale that is dated in the future for a later one, and subtracts it again.
+            // A sale that is dated in the future appears to follow a count that includes it, and is subtracted twice.
             if has_absorbed || times.newest_stated.is_some_and(|time| self.is_ahead(time)) {
                 let RowKey { store, item } = self.row_key(ix);
                 doubtful.entry(store).or_default().insert(item);
@@ -88,22 +90,25 @@ impl Inventory {
         step.notices.extend(doubtful.into_iter().map(|(store, items)| recount_notice(store, &items)));
     }
 
+    /// Whether `time` is further in the future than clock skew between leaders can explain.
     pub(crate) fn is_ahead(&self, time: UtcMillis) -> bool {
         time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
     }
 
-    /// They are ordered by row, because the order of the timeline differs between members.
+    /// The latest counts that are dated in the future. They are sorted by row, because the timeline's order differs between members.
     fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
         let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
         latest.filter(|&(_, count)| self.is_in_future(count)).collect()
     }
 
+    /// Overwrites the time of a row's latest count in the timeline. Unlike [`Self::set_latest_count`], it writes no undo record.
     pub(super) fn replace_latest_count(&mut self, ix: RowSlot, count: CountTime) {
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, count);
     }
 }
 
+/// The notice that asks a store to count `items` again, because a wrong clock may have corrupted their balances.
 fn recount_notice(store: StoreId, items: &BTreeSet<ItemId>) -> Notice {
     // An id has no control characters.
     let quoted = |item: &ItemId| format!("\"{}\"", item.as_str().replace('\\', "\\\\").replace('"', "\\\""));

@@ -1,4 +1,4 @@
-//! Repairs what model version 7 could corrupt. `admin` calls it when the version is raised to 8.
+//! Repairs what model version 7 could corrupt. `cluster::raise_model_version` calls it when the version is raised from 7.
 //!
 //! Under version 7, cancelling a transfer books its units onto the source row even if that row has been removed. Such *stranded*
 //! units are in no balance, their item's transfers do not add up, and the digest no longer matches the rows.
@@ -14,6 +14,7 @@ use crate::{Cause, CountTime, HoldKind, Inventory, MovementKind, Reason, ReasonC
 const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
 
 impl Inventory {
+    /// Puts stranded units back on live rows, and then corrects the items' transfer totals and recomputes the stock digest.
     pub(crate) fn restore_stranded_units(&mut self, step: &mut Step, by: Attribution<'_>) {
         let (rows, (transfers, sums)) = (self.rows.frozen(), self.transfers.frozen());
         let stranded = unbalanced_items(&rows, &transfers, &sums);
@@ -22,7 +23,9 @@ impl Inventory {
         }
         let reason = Reason::new(REASON).ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
-        let (mut erased, mut holds) = (stranded.clone(), self.holds_on_items(&stranded));
+        // What remains in `erased` after this loop was overwritten when its removed row was created again.
+        let mut erased = stranded.clone();
+        let mut holds = self.holds_on_items(&stranded);
         for (ix, row) in RowSlot::all().zip(rows.iter()) {
             let Some(units) = erased.get_mut(&row.item) else { continue };
             let holds = holds.remove(&ix).unwrap_or_default();
@@ -35,8 +38,8 @@ impl Inventory {
             }
         }
         for (item, units) in erased.into_iter().filter(|&(_, units)| units > 0) {
-            // The row was created again. A transfer has returned its units before that if the row's totals lack them.
-            // An opening stock has stated what is on the shelf, so it includes them.
+            // A transfer returned its units before the row was recreated if the row's totals lack them. They are added only if such
+            // transfers explain the whole loss, and only to rows without an opening stock, which would include them already.
             let is_erased = |transfer: &&Transfer| {
                 let row = rows.get(transfer.from);
                 row.item == item
@@ -57,15 +60,13 @@ impl Inventory {
         for (item, units) in stranded {
             self.change_sums(item, |sums| sums.net_out -= units);
         }
-        let live = RowSlot::all()
-            .take(rows.len())
-            .filter(|&ix| !self.rows.get(ix).removed)
-            .map(|ix| self.row_digest(ix));
+        let slots = RowSlot::all().take(rows.len());
+        let live = slots.filter(|&ix| !self.rows.get(ix).removed).map(|ix| self.row_digest(ix));
         let extras = self.extras.iter().map(|(ix, extra)| extra.digest(self.row_names(ix)));
         self.sums.stock = live.chain(extras).fold(0, u128::wrapping_add);
     }
 
-    /// For each row of `items`, the slots of its holds with their units. The oldest is first, because slots differ between members.
+    /// For each row of `items`, its holds and their reserved units. They are sorted by age, because hold slots differ between members.
     fn holds_on_items(&self, items: &BTreeMap<u32, i128>) -> BTreeMap<RowSlot, Vec<(HoldSlot, u64)>> {
         let mut on_row: BTreeMap<RowSlot, Vec<_>> = BTreeMap::new();
         for (ix, hold) in (0..).zip(self.holds.frozen().iter()) {
@@ -79,7 +80,7 @@ impl Inventory {
         on_row
     }
 
-    /// Creates a removed row again, with its stranded units as the opening stock. Those that travelled blocked stay in their `blocks`.
+    /// Creates a removed row again, with its stranded units as the opening stock. Units that were blocked in transit are blocked again.
     fn recreate_row(
         &mut self,
         step: &mut Step,
@@ -88,32 +89,32 @@ impl Inventory {
         blocks: &[(HoldSlot, u64)],
     ) {
         for &(block, qty) in blocks {
-            let what = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
-            self.book_with(step, by, LiveRow::stranded(ix), what, |_, extra| {
+            let release = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
+            self.book_with(step, by, LiveRow::stranded(ix), release, |_, extra| {
                 extra.unreserve(HoldKind::Block, qty);
             });
             step.ignore_last_crossing();
         }
-        let (RowKey { store, item }, units) =
-            (self.row_key(ix), self.rows.get(ix).on_hand().max(0).unsigned_abs());
+        let RowKey { store, item } = self.row_key(ix);
+        let units = self.rows.get(ix).on_hand().max(0).unsigned_abs();
         self.create_row(step, by, RowName { store: &store, item: &item }, units);
         for &(block, qty) in blocks {
             self.block_on_row(step, by, self.holds.get(block).id, (ix, qty));
         }
     }
 
-    /// Gives a row that was created again the reserved units of the blocks that were stranded on it.
+    /// Raises a row's reserved units to `held`, the total of its holds. Recreating the row had reset the units of its stranded blocks.
     fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, held: u64) {
         let missing = held.saturating_sub(self.rows.get(ix.slot()).reserved);
         if missing > 0 {
-            // The blocks still count as blocked.
+            // `extra.blocked` was not reset, so undo the movement's addition to it.
             self.book_with(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |_, extra| {
                 extra.blocked -= missing;
             });
         }
     }
 
-    /// Adds units to a row, unless a count has stated since what is on its shelf.
+    /// Adds lost units to a row with an adjustment. A row that has been counted is skipped, because the count includes them.
     fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, units: i64) {
         let row = self.rows.get(ix.slot());
         let is_counted = self.timeline.of_row(ix.slot()).latest_count.is_some();
@@ -123,20 +124,17 @@ impl Inventory {
         }
     }
 
-    /// Moves the units on the rows that version 7 has given to kits to their components, and removes those rows. One with holds or
-    /// transfers stays for an operator, and facts pass it by.
+    /// Removes the rows that model version 7 created for kits, and adds their units to the rows of the components, except those counted
+    /// since. A kit's row with reserved or in-transit units is left for an operator.
     pub(crate) fn dissolve_kit_rows(&mut self, step: &mut Step, by: Attribution<'_>) {
         let reason = Reason::new("a kit has no stock of its own").ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
         for kit in self.catalog.frozen().iter() {
-            let Some((parts, item)) =
-                kit.components.as_ref().and_then(|parts| Some((parts, self.items.find(kit.id())?)))
-            else {
-                continue;
-            };
+            let Some(parts) = kit.components.as_ref() else { continue };
+            let Some(item) = self.items.find(kit.id()) else { continue };
             for row in Vec::from_iter(self.rows.of_item(item).iter().filter_map(|&ix| self.live_row(ix))) {
-                let (&Row { available, reserved, .. }, store) =
-                    (self.rows.get(row.slot()), self.row_key(row.slot()).store);
+                let Row { available, reserved, .. } = *self.rows.get(row.slot());
+                let store = self.row_key(row.slot()).store;
                 if reserved > 0
                     || self.transfers.in_transit_on(row.slot()) > 0
                     || self.check_bookable(row.slot(), MovementKind::Adjusted, -available).is_err()
@@ -147,11 +145,12 @@ impl Inventory {
                     let since = Seq(self.rows.get(row.slot()).last_seq);
                     self.book(step, by, row, (MovementKind::Adjusted, -available, Cause::Row));
                     for (item, per) in parts.iter() {
-                        let (part, units) = (
-                            self.row_or_create(step, by, RowName { store: &store, item }),
-                            available.saturating_mul(signed(per.get())),
+                        let part = self.row_or_create(step, by, RowName { store: &store, item });
+                        let units = available.saturating_mul(signed(per.get()));
+                        let is_counted = matches!(
+                            self.timeline.of_row(part.slot()).latest_count,
+                            Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= since
                         );
-                        let is_counted = matches!(self.timeline.of_row(part.slot()).latest_count, Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= since);
                         if !is_counted
                             && self.check_bookable(part.slot(), MovementKind::Adjusted, units).is_ok()
                         {

@@ -34,7 +34,7 @@ impl<'a> Handler<'a> for Retire<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
-        // The retry of the removal of a store's last row must find an unknown row, and not a look-alike store.
+        // Unlike `check_store`, this allows a look-alike id: a retry that removed a store's last row must get "unknown row".
         state.check_store_has_record(self.row.store, Some(self.row.item))?;
         let ix = state.known_row(self.row)?;
         state.retire_row(step, cx.by, ix, self.remove)
@@ -42,6 +42,7 @@ impl<'a> Handler<'a> for Retire<'a> {
 }
 
 impl Inventory {
+    /// Retires a row unless it is retired already. With `remove`, it also removes the row, which must be empty.
     pub(crate) fn retire_row(
         &mut self,
         step: &mut Step,
@@ -61,18 +62,19 @@ impl Inventory {
         Ok(Success::applied(ix.slot()))
     }
 
+    /// Refuses to remove a row with units on hand, reserved or in transit. If only overdue holds remain, it expires them and succeeds.
     fn check_empty(&mut self, step: &mut Step, ix: RowSlot) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (on_hand, mut reserved) = (row.on_hand(), row.reserved);
         if reserved > 0 {
             reserved -= self.due_on(ix);
         }
-        let under_way = self.transfers.in_transit_on(ix);
-        if on_hand == 0 && reserved == 0 && under_way == 0 {
+        let moving = self.transfers.in_transit_on(ix);
+        if on_hand == 0 && reserved == 0 && moving == 0 {
             self.expire_due_on(step, ix, |row| row.reserved == 0);
             return Ok(());
         }
-        let in_transit = u64::try_from(under_way).unwrap_or(u64::MAX);
+        let in_transit = u64::try_from(moving).unwrap_or(u64::MAX);
         Err(Refusal::NotEmpty { row: self.row_key(ix), on_hand, reserved, in_transit })
     }
 

@@ -34,8 +34,9 @@ impl<'a> Handler<'a> for SetPolicy<'a> {
         let Self { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = *self;
         state.check_version(ix.slot(), expected_version)?;
         let old = state.rows.get(ix.slot()).policy();
-        let old_buffer = state.extras.get(ix.slot()).planned_buffer;
-        // A safety stock that is set directly is the minimum for every later plan.
+        let old_extra = state.extras.get(ix.slot());
+        let old_buffer = old_extra.planned_buffer;
+        // The safety stock is a manual minimum plus a planned buffer. With a minimum of 5, a plan of 8 adds 3, and a plan of 2 adds 0.
         let minimum = safety_stock.unwrap_or(old.safety_stock.saturating_sub(old_buffer));
         let planned = self.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
         let buffer = planned.saturating_sub(minimum);
@@ -43,27 +44,21 @@ impl<'a> Handler<'a> for SetPolicy<'a> {
             safety_stock: minimum + buffer,
             backorder_limit: backorder_limit.unwrap_or(old.backorder_limit),
         };
-        let old_level = state.extras.get(ix.slot()).low_stock_at;
-        let level = low_stock_at.unwrap_or(old_level);
-        let old_ranking = state.extras.get(ix.slot()).ranking_buffer;
-        let ranking = self.ranking_buffer.unwrap_or(old_ranking);
+        let level = low_stock_at.unwrap_or(old_extra.low_stock_at);
+        let ranking = self.ranking_buffer.unwrap_or(old_extra.ranking_buffer);
         if !policy.is_possible() || level > Some(MAX_TOTAL) || ranking > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(state.row_key(ix.slot())) });
         }
-        let old_basis = state.extras.get(ix.slot()).signal_basis;
-        let basis = self.signal_basis.unwrap_or(old_basis);
-        if (policy, level, basis, buffer, ranking) != (old, old_level, old_basis, old_buffer, old_ranking) {
-            state.book_with(
-                step,
-                cx.by,
-                ix,
-                (MovementKind::Policy, 0, Cause::Policy(policy)),
-                |row, extra| {
-                    row.set_policy(policy);
-                    (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
-                    extra.ranking_buffer = ranking;
-                },
-            );
+        let basis = self.signal_basis.unwrap_or(old_extra.signal_basis);
+        let before =
+            (old, old_extra.low_stock_at, old_extra.signal_basis, old_buffer, old_extra.ranking_buffer);
+        if (policy, level, basis, buffer, ranking) != before {
+            let booking = (MovementKind::Policy, 0, Cause::Policy(policy));
+            state.book_with(step, cx.by, ix, booking, |row, extra| {
+                row.set_policy(policy);
+                (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
+                extra.ranking_buffer = ranking;
+            });
         }
         Ok(Success::applied(ix.slot()))
     }

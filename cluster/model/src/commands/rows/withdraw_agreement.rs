@@ -1,5 +1,5 @@
-//! Withdraws the book entries with which rows have agreed with a run, where they are the latest counts. No balance changes: an
-//! entry that a late fact depends on has become a movement.
+//! Undoes an import for the rows that matched it: removes their entries from the run's agreements (see `agree`), where those are their
+//! latest counts. No balance changes, because an entry that a late fact depends on has already become a movement.
 
 use crate::collections::btree::set_of;
 use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
