@@ -37,12 +37,13 @@ impl<'a> Handler<'a> for DeleteItem<'a> {
         state.check_not_alias(item)?;
         state.check_entry_version(item, self.if_version)?;
         state.check_unit_change(item, None)?;
-        // Tidying up the catalog must not put recalled goods back on sale, or end a launch.
-        let (mut blank, old) = (CatalogItem::new(item.clone()), state.catalog.tags(item));
+        // A stop-sale or a launch survives in a blank entry, so that a deletion cannot put recalled or unreleased goods on sale.
+        let old = state.catalog.tags(item);
+        let mut blank = CatalogItem::new(item.clone());
         blank.tagged.stop_sale.clone_from(&old.stop_sale);
         blank.tagged.launch.clone_from(&old.launch);
         let is_deleted = blank.tagged.if_any().is_none();
-        // Nor must it change the value of past months.
+        // The cost history survives too, so that the valuation of past months does not change.
         if state.rules().dated_costs {
             blank.tagged.copy_costs(old);
             blank.tagged.change_cost(state.clock.utc().0, None);

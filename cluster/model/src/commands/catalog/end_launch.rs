@@ -21,7 +21,7 @@ impl<'a> Handler<'a> for EndLaunch<'a> {
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
-        // It indexes the entry again.
+        // Storing the catalog entry reindexes its codes and components.
         scale.once().plus(MAX_ITEM_PARTS as u64 * RESERVATION)
     }
 
@@ -40,7 +40,7 @@ impl<'a> Handler<'a> for EndLaunch<'a> {
 }
 
 impl Inventory {
-    /// Leaves the counters of a launch to [`Self::sweep_launches`]. No rule reads them any more.
+    /// Queues the per-owner counters of an ended launch for deletion by [`Self::sweep_launches`]. There may be too many for one entry.
     pub(crate) fn end_counters(&mut self, launch: u64) {
         if self.recent.launch_totals.baskets(launch).next().is_some() {
             let ended = [self.recent.ended_launches().list(()), &[launch]].concat();
@@ -48,7 +48,7 @@ impl Inventory {
         }
     }
 
-    /// Removes a bounded part of the counters of the launch that ended first.
+    /// Removes the oldest ended launch from a bounded number of basket records, and dequeues it once none has it. Each entry calls this.
     #[inline]
     pub(crate) fn sweep_launches(&mut self) {
         if self.recent.count(Class::Launches) == 0 {

@@ -13,16 +13,18 @@ use crate::{
 const MAX_PAST_ENTRIES: usize = 64;
 
 impl Inventory {
+    /// Refuses a change unless the entry has the `expected` version. The version as release 0.5 computes it is accepted too.
     pub(crate) fn check_entry_version(&self, item: &ItemId, expected: Option<u64>) -> Result<(), Refusal> {
         let Some(expected) = expected else { return Ok(()) };
         let entry = self.catalog.get(item);
         let current_version = entry.as_ref().map_or(0, CatalogItem::version);
         let is_current =
-            current_version == expected || entry.is_some_and(|it| it.released_version() == expected);
+            current_version == expected || entry.is_some_and(|entry| entry.released_version() == expected);
         if is_current { Ok(()) } else { Err(Refusal::VersionConflict { current_version }) }
     }
 
-    /// The entry that takes a stop-sale or a launch of `named`. A mistyped id would leave the goods on sale, and look like a success.
+    /// A copy of the entry on which to set a stop-sale or a launch for `named`, after any merges. An item with neither an entry nor rows is
+    /// refused, because a mistyped id would look like a success and leave the goods on sale.
     pub(super) fn entry_to_mark(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
         let item = self.final_id(named);
         let entry = self.entry_or_blank(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
@@ -41,7 +43,7 @@ impl Inventory {
         })
     }
 
-    /// Gives a new entry the costs of its deleted predecessor, unless those are for quantities with other decimals.
+    /// Copies the cost history of an item's deleted entry into its new one, unless their units have different numbers of decimals.
     pub(super) fn revive_costs(&self, item: &ItemId, tagged: &mut TaggedItem) {
         let decimals = |tags: &TaggedItem| tags.unit.as_ref().map_or(0, Unit::decimals);
         let kept = self.catalog.kept_tags(item);
@@ -50,10 +52,12 @@ impl Inventory {
         }
     }
 
+    /// Stores an entry. With `is_correction`, the change also applies to late events from before it: see [`Self::supersede`].
     pub(crate) fn set_catalog_entry(&mut self, entry: &CatalogItem, is_correction: bool) {
         self.store_entry(&entry.item, Ok(entry), is_correction);
     }
 
+    /// Stores an entry (`Ok`), or deletes it and keeps only its cost history (`Err`). A real change gives it a new catalog revision.
     pub(super) fn store_entry(&mut self, id: &ItemId, item: EntryContent<'_>, is_correction: bool) {
         if self.rules().dated_catalog {
             self.supersede(id, item.ok(), is_correction);
@@ -61,7 +65,7 @@ impl Inventory {
         let before = self.catalog.digest();
         self.catalog.set(id, item);
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(self.catalog.digest());
-        // An import puts many entries as they are, and no device needs those again.
+        // An import rewrites many entries unchanged, and the stores' devices need not download those again.
         if self.rules().store_copies
             && self.catalog.digest() != before
             && let Some(slot) = self.catalog.slot(id)
@@ -70,6 +74,7 @@ impl Inventory {
         }
     }
 
+    /// Refuses an item that has been merged into another, because its id is only an alias of that one.
     pub(crate) fn check_not_alias(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
         let into = self.catalog.tags(item).merged_into.clone();
         into.map_or(Ok(()), |into| Err(CatalogRefusal::IsAlias(item.clone(), into)))
@@ -94,10 +99,12 @@ impl Inventory {
         Ok(())
     }
 
-    /// Keeps what the entry of `id` says until now, where the `new` one differs. A correction instead forgets what its codes and its kit
-    /// have meant before. Sent without a change, it turns the earlier changes of the entry into corrections.
+    /// Saves the codes and kit components that `new` takes from the entry of `id`, so that a late event resolves as of its own time. A
+    /// correction erases that history for what it changes instead. A correction that changes nothing erases it for the whole entry.
     fn supersede(&mut self, id: &ItemId, new: Option<&CatalogItem>, is_correction: bool) {
-        let (blank, old, (now, _)) = (CatalogItem::new(id.clone()), self.catalog.get(id), self.clock.utc());
+        let (now, _) = self.clock.utc();
+        let blank = CatalogItem::new(id.clone());
+        let old = self.catalog.get(id);
         let (old, new) = (old.as_ref().unwrap_or(&blank), new.unwrap_or(&blank));
         if is_correction {
             let is_corrected =
@@ -122,6 +129,7 @@ impl Inventory {
     }
 }
 
+/// Returns `past` with `entry` appended, without the oldest entries beyond [`MAX_PAST_ENTRIES`].
 fn appended<T: Clone>(past: &[T], entry: T) -> Vec<T> {
     [&past[past.len().saturating_sub(MAX_PAST_ENTRIES - 1)..], &[entry]].concat()
 }

@@ -1,5 +1,4 @@
-//! Turns the kits and codes that a command names into stocked items. `reserve`, `order` and `facts` call it, and `sourcing` chooses
-//! the store of a kit.
+//! Resolves the kits and codes in a command to stocked items. A *kit* has no row of its own, and stands for its components.
 //!
 //! Content hashes and fingerprints cover what the caller sent, so a retry is recognised whatever the catalog says by then.
 
@@ -12,7 +11,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// The stocked items in `qty` of what a store has named at a time. An event of an `order` means the kit as it was ordered.
+    /// Resolves `qty` of an item or code, as of time `at`, to stocked items. For an `order`, a kit has the components it was ordered with.
     pub(crate) fn goods_of(
         &self,
         named: &ItemRef,
@@ -29,7 +28,7 @@ impl Inventory {
         }
     }
 
-    /// How an event's quantities are read: as `stated`, or else by the `usual` rule for its kind.
+    /// Whether an event's quantity counts scanned labels or units: as the sender `stated`, or else by the `usual` rule for its kind.
     pub(crate) fn qty_rule(&self, stated: Option<QtyCounts>, usual: QtyRule) -> QtyRule {
         if self.rules().ambiguous_labels_refused {
             stated.map_or(usual, QtyRule::Stated)
@@ -38,7 +37,7 @@ impl Inventory {
         }
     }
 
-    /// The item and its units in a `stated` quantity. An untracked item needs no weight.
+    /// Converts the `stated` quantity of a scan to units of its item. An untracked item moves no stock, so its conversion may fail.
     pub(crate) fn units_of(
         &self,
         found: Identified,
@@ -53,6 +52,8 @@ impl Inventory {
         Ok((found.item, units))
     }
 
+    /// The components that kit `item` had in order `ix`, or `None` if it was not ordered as a kit. If the order has not recorded them, this
+    /// takes the first definition that the order's lines cover: that at its creation, then past ones. The fallback is that at `at`.
     fn kit_as_ordered(&self, ix: OrderSlot, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
         let order = self.orders.get(ix);
         if let Some((_, parts)) = order.tagged.kits.iter().find(|(kit, _)| kit == item) {
@@ -74,8 +75,7 @@ impl Inventory {
             .filter(|_| !has(item, 1))
     }
 
-    /// Replaces each item that has become a kit since its goods were named with its components, because a kit never has a row.
-    /// Likewise, it replaces one that has become an alias.
+    /// Rewrites stored lines for the current catalog: an item that has become a kit yields its components, and a merged one its new id.
     pub(crate) fn without_kits(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
         if !self.rules().dated_catalog {
             return Ok(lines);
@@ -93,8 +93,8 @@ impl Inventory {
         Ok(stocked)
     }
 
-    /// The `goods` that move stock in a store, under the ids that they have there. An untracked item still moves `for_document` while
-    /// its row has open claims, or an order from before it was marked could never end.
+    /// Maps `goods` to their ids in `store` and drops untracked items. With `for_document`, an untracked item is kept while its row has
+    /// reserved or in-transit units, because an order or transfer from when it was tracked could otherwise never end.
     pub(crate) fn tracked_goods(
         &self,
         store: &StoreId,
@@ -112,6 +112,7 @@ impl Inventory {
             .collect()
     }
 
+    /// Whether a row has units that are reserved or in transit.
     pub(super) fn has_open_claims(&self, row: RowSlot) -> bool {
         self.rows.get(row).reserved > 0 || self.transfers.in_transit_on(row) > 0
     }

@@ -35,6 +35,7 @@ impl<'a> Handler<'a> for PutItem<'a> {
         self.stated.components.iter().for_each(|(item, _)| visit(item.as_str()));
     }
 
+    /// The cost grows with the codes and components to index, the dated costs to copy and the rows to check.
     fn work(&self, scale: &Scale<'_>) -> Work {
         let (state, item) = (scale.state(), &self.stated.item);
         let parts = |entry: &CatalogItem| entry.codes.len() + entry.components.len();
@@ -65,9 +66,9 @@ impl<'a> Handler<'a> for PutItem<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let entry = self.result(state)?;
         state.check_not_alias(&entry.item)?;
-        // The retry of a correction gets here, and finds the entry as it left it.
-        let changes = |_: &u64| state.catalog.get(&entry.item).as_ref() != Some(&entry);
-        state.check_entry_version(&entry.item, self.if_version.filter(changes))?;
+        // A retried correction reaches this point with an outdated version, so the version is checked only if the entry changes.
+        let is_change = |_: &u64| state.catalog.get(&entry.item).as_ref() != Some(&entry);
+        state.check_entry_version(&entry.item, self.if_version.filter(is_change))?;
         state.check_catalog_item(&entry)?;
         if !self.keep_quantities {
             state.check_unit_change(&entry.item, entry.tagged.unit.as_ref())?;
@@ -100,7 +101,7 @@ impl PutItem<'_> {
 }
 
 impl Inventory {
-    /// A new item whose id is another's code would take the sales of that code.
+    /// Refuses a new item whose id is a code of another item, because it would capture the sales that are scanned with that code.
     fn check_id_is_no_code(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
         match self.catalog.find_code(item.as_str()) {
             Some((other, _)) if !self.catalog.contains(item) && !self.has_rows(item) => {
@@ -110,6 +111,7 @@ impl Inventory {
         }
     }
 
+    /// Validates an entry's size, unit and codes. A kit must also have no rows, and be neither part of a kit nor contain one.
     fn check_catalog_item(&self, entry: &CatalogItem) -> Result<(), CatalogRefusal> {
         let CatalogItem { item, codes, components, .. } = entry;
         if codes.len().max(components.len()) > MAX_ITEM_PARTS

@@ -1,4 +1,4 @@
-//! Begins an item's launch, or replaces its terms and keeps its counters. `holds::allowance` enforces it.
+//! Begins an item's *launch*, a start time and a limit per owner, or changes those and keeps the counters. `holds::allowance` enforces it.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
 use crate::{Inventory, ItemId, Launch, MAX_ITEM_PARTS, Properties, Quantity, Role, Target, UtcMillis};
@@ -20,7 +20,7 @@ impl<'a> Handler<'a> for SetLaunch<'a> {
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
-        // It indexes the entry again.
+        // Storing the catalog entry reindexes its codes and components.
         scale.once().plus(MAX_ITEM_PARTS as u64 * RESERVATION)
     }
 
@@ -29,15 +29,11 @@ impl<'a> Handler<'a> for SetLaunch<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
-        let Self { item, starts_at, limit_per_owner } = *self;
-        let mut entry = state.entry_to_mark(item)?;
-        let new = Launch {
-            id: state.catalog.revisions.latest() + 1,
-            since: state.clock.last_seq,
-            ..Launch::default()
-        };
+        let mut entry = state.entry_to_mark(self.item)?;
+        let id = state.catalog.revisions.latest() + 1;
+        let new = Launch { id, since: state.clock.last_seq, ..Launch::default() };
         let launch = entry.tagged.launch.get_or_insert_with(|| Box::new(new));
-        (launch.starts_at, launch.limit_per_owner) = (starts_at, limit_per_owner);
+        (launch.starts_at, launch.limit_per_owner) = (self.starts_at, self.limit_per_owner);
         state.set_catalog_entry(&entry, false);
         Ok(Success::applied(OutcomeRef::Ticked))
     }

@@ -1,4 +1,4 @@
-//! Replaces the rules by which scale labels are read.
+//! Replaces the rules for parsing the barcodes that a store's scales print for weighed goods.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
 use crate::{CatalogRefusal, Inventory, MAX_SCALE_LABELS, Properties, Role, ScaleLabel, Target};
@@ -23,10 +23,8 @@ impl<'a> Handler<'a> for SetScaleLabels<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let rules = self.rules;
         for (position, rule) in rules.iter().enumerate() {
-            if position == MAX_SCALE_LABELS
-                || !rule.is_valid()
-                || rules[..position].iter().any(|it| it.overlaps(rule))
-            {
+            let overlaps_earlier = || rules[..position].iter().any(|earlier| earlier.overlaps(rule));
+            if position == MAX_SCALE_LABELS || !rule.is_valid() || overlaps_earlier() {
                 return Err(CatalogRefusal::InvalidScaleLabel(position as u64).into());
             }
         }

@@ -46,11 +46,10 @@ impl<'a> Handler<'a> for SetStopSale<'a> {
         let item = entry.item.clone();
         let old = entry.tagged.stop_sale.take();
         entry.tagged.stop_sale = self.reason.map(|reason| {
+            // Changing the reason keeps the time and the actor of the first stop.
             let first = || StopSale { reason: None, since: state.clock.utc().0, by: cx.by.actor.cloned() };
-            Box::new(StopSale {
-                reason: Some(reason.clone()),
-                ..old.as_deref().cloned().unwrap_or_else(first)
-            })
+            let stop = old.as_deref().cloned().unwrap_or_else(first);
+            Box::new(StopSale { reason: Some(reason.clone()), ..stop })
         });
         if entry.tagged.stop_sale != old {
             state.set_catalog_entry(&entry, false);
@@ -61,7 +60,7 @@ impl<'a> Handler<'a> for SetStopSale<'a> {
 }
 
 impl Inventory {
-    /// Makes the rows of `item` agree with its entry, and also those that a merge into it has yet to move.
+    /// Copies the stop-sale state of `item` to all its rows, including those of items whose merge into it is still in progress.
     pub(crate) fn copy_stop_sale_to_rows(&mut self, step: &mut Step, by: Attribution<'_>, item: &ItemId) {
         for id in self.ids_of(item) {
             for slot in self.item_slots(&id).to_vec() {
@@ -70,7 +69,7 @@ impl Inventory {
         }
     }
 
-    /// Stops the rows that were just created for a stopped item. It waits for the end of the command, whose movements must stay together.
+    /// Applies stop-sales to the rows that the command has created. It runs last, so that the command's own movements stay contiguous.
     #[inline]
     pub(crate) fn stop_new_rows(&mut self, step: &mut Step) {
         while let Some(slot) = step.new_rows.pop() {
@@ -78,6 +77,7 @@ impl Inventory {
         }
     }
 
+    /// Books a `Policy` movement that sets a row's `sale_stopped` flag, if the flag differs from the item's catalog entry.
     fn copy_stop_sale(&mut self, step: &mut Step, by: Attribution<'_>, slot: RowSlot) {
         let stop = self.own_stop_sale(self.items.text(self.rows.get(slot).item));
         let (is_stopped, reason) = (stop.is_some(), stop.and_then(|stop| stop.reason.clone()));
@@ -85,12 +85,8 @@ impl Inventory {
             return;
         };
         let code = if is_stopped { ReasonCode::SaleStopped } else { ReasonCode::SaleResumed };
-        let by = Attribution {
-            actor: by.actor,
-            reason: reason.as_ref(),
-            code: Some(code),
-            ..Attribution::default()
-        };
+        let by = Attribution { actor: by.actor, code: Some(code), ..Attribution::default() };
+        let by = by.with_note(reason.as_ref(), None);
         let cause = Cause::Policy(self.rows.get(slot).policy());
         self.book_with(step, by, row, (MovementKind::Policy, 0, cause), |_, extra| {
             extra.sale_stopped = is_stopped;

@@ -19,8 +19,7 @@ pub type ReportedSale<'a> = (&'a StoreId, ItemRef, Option<UtcMillis>);
 type StoppedGoods = BTreeMap<OrderId, BTreeMap<RowSlot, ItemId>>;
 
 impl Inventory {
-    /// Raises a notice for each stopped item that the records from position `first` on have sold. `reported` is the sale
-    /// as its store has named it.
+    /// Raises a notice for each stopped item that `step.records[first..]` have sold. `reported` is the sale as its store named it.
     #[cold]
     pub(crate) fn notice_stopped_sales(
         &self,
@@ -42,7 +41,7 @@ impl Inventory {
         step.notices.append(&mut notices);
     }
 
-    /// By order and row, the stopped goods that `sales` have taken from the orders with a stopped kit.
+    /// For each order with a stopped kit, the rows on which `sales` have handed over stopped units, each with the stopped kit or item.
     fn stopped_kits_among<'a>(&self, sales: impl Iterator<Item = &'a Movement>) -> StoppedGoods {
         let mut left = BTreeMap::<OrderId, BTreeMap<RowSlot, u64>>::new();
         for sale in sales.filter(|sale| sale.kind == MovementKind::Confirmed) {
@@ -60,6 +59,7 @@ impl Inventory {
         stopped.collect()
     }
 
+    /// The notice for a movement that sold stopped goods, if it did. It names the kit if the units were part of a stopped one.
     fn notice_of_movement(&self, sale: &Movement, kits: &StoppedGoods) -> Option<Notice> {
         let order = match (sale.kind, &sale.cause) {
             (MovementKind::Confirmed, &Cause::Hold { order, .. }) => order,
@@ -77,7 +77,8 @@ impl Inventory {
         self.sale_notice(&sale.store, item, sale.fact().and_then(|fact| fact.occurred_at))
     }
 
-    /// One notice stands for all sales of an item in a store during one stop-sale. A late report of an earlier sale raises none.
+    /// Builds the notice for a sale of `item`, unless the item is not stopped or the sale occurred before the stop. The id is the same for
+    /// all sales of the item in one store during one stop-sale, so they share one notice.
     fn sale_notice(&self, store: &StoreId, item: &ItemId, occurred_at: Option<UtcMillis>) -> Option<Notice> {
         let since = self.stop_sale(item)?.since;
         if occurred_at.is_some_and(|at| at < since) {
