@@ -1,4 +1,4 @@
-//! Deletes a store's record. Its rows stay, and it is open.
+//! Deletes a store's record. Its rows stay, and a store without a record counts as open.
 
 use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
 use crate::{Inventory, Outcome, Properties, Role, StoreId, StoreRecord, Target};

@@ -1,4 +1,4 @@
-//! Records how far a store's events have been delivered, and what its agent reports.
+//! Records how far a store's events have been delivered, and what its agent reports. This decides when the store becomes silent.
 
 use crate::commands::booking::notices::Notice;
 use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
@@ -9,7 +9,7 @@ use crate::{
     Target, UNEXPLAINED_STOCK, UtcMillis, WRITE_BACK_PAUSED,
 };
 
-/// Several agents count as one again when their heartbeats have not alternated for the store's limit, or at most this long.
+/// A store stops being reported as having several agents once they have not alternated for `silent_after_ms`, or at most this long.
 const MAX_ALTERNATION_MS: u64 = 60_000;
 
 /// The number of past silences that a store keeps.
@@ -25,7 +25,7 @@ pub struct RecordHeartbeat<'a> {
     /// What needs an operator in the store.
     pub warning: Option<&'a Reference>,
     pub agent_report: Option<&'a AgentReport>,
-    /// The notices of write-back whose cause is over.
+    /// The write-back notices to close, because their cause is resolved.
     pub closed_notices: &'a [DeadLetterId],
 }
 
@@ -45,12 +45,13 @@ impl<'a> Handler<'a> for RecordHeartbeat<'a> {
     fn apply(&self, state: &mut Inventory, step: &mut Step, _: &Context<'_>) -> Decision {
         state.check_store(&self.heartbeat.store, None)?;
         let Heartbeat { store, backlog, silent_after_ms, .. } = self.heartbeat;
-        let (now, (now_utc, _)) = (state.clock.now, state.clock.utc());
+        let now = state.clock.now;
+        let (now_utc, _) = state.clock.utc();
         let old = state.monitors.get(store).cloned();
-        if old.is_none() && state.monitors.all().len() as u64 >= MAX_MONITORED_STORES {
-            return Err(Refusal::MonitoringFull);
-        }
         if old.is_none() {
+            if state.monitors.all().len() as u64 >= MAX_MONITORED_STORES {
+                return Err(Refusal::MonitoringFull);
+            }
             state.store_spellings.insert(store);
         }
         let excused_until = old.as_ref().map_or(ClusterTime(0), |old| old.excused_until);
@@ -69,6 +70,7 @@ impl<'a> Handler<'a> for RecordHeartbeat<'a> {
             silences: old.map_or_default(|old| old.silences),
         };
         note_agent(&mut liveness, self.heartbeat.agent.as_ref());
+        // The store becomes silent `silent_after_ms` after `complete_through`, and live again only when it has no backlog.
         let left_ms = silent_after_ms.saturating_sub(now_utc.0.abs_diff(liveness.complete_through.0));
         let deadline = now.plus(left_ms).max(excused_until);
         match liveness.silent_since {
@@ -85,7 +87,8 @@ impl<'a> Handler<'a> for RecordHeartbeat<'a> {
 }
 
 impl RecordHeartbeat<'_> {
-    /// What the monitor keeps of the report, given what it had.
+    /// Merges this heartbeat into the monitor's `old` optional fields. `agrees_since` starts at the first comparison of the till's stock
+    /// that finds no difference, and is cleared by one that finds any.
     fn tagged_after(&self, old: Option<&TaggedMonitor>, now: UtcMillis) -> TaggedMonitor {
         let mut agent_report = self.agent_report.cloned().map(Box::new);
         let mut agrees_since = old.and_then(|old| old.agrees_since);
@@ -106,7 +109,7 @@ impl RecordHeartbeat<'_> {
 }
 
 impl Inventory {
-    /// A store may close only these of its letters, so that it cannot hide a failed event.
+    /// Whether letter `id` is a write-back notice of `store`. A heartbeat may close only those, so that it cannot hide a failed event.
     fn is_notice_of_write_back(&self, store: &StoreId, id: DeadLetterId) -> bool {
         self.letters.find(id.uuid()).map(|ix| self.letters.get(ix)).is_some_and(|letter| {
             letter.store == *store
@@ -115,8 +118,8 @@ impl Inventory {
     }
 }
 
-/// Records the sender of the last heartbeat. A restart replaces one agent with another for good, so only an agent that reports again
-/// after another one shows that both are running.
+/// Records a heartbeat's sender, to detect two agents that run for one store. Senders A, B are only a restart, but A, B, A shows that both
+/// are running, and sets `alternated_at`.
 fn note_agent(liveness: &mut Liveness, agent: Option<&Reference>) {
     let (now, window_ms) = (liveness.heard_at, liveness.silent_after_ms.min(MAX_ALTERNATION_MS));
     liveness.alternated_at.take_if(|at| now.0.abs_diff(at.0) > window_ms);
@@ -130,6 +133,7 @@ fn note_agent(liveness: &mut Liveness, agent: Option<&Reference>) {
     push_bounded(&mut liveness.agents, (agent.clone(), now), KEPT_AGENTS);
 }
 
+/// Appends `value`, and drops the oldest elements beyond `limit`.
 fn push_bounded<T>(list: &mut Vec<T>, value: T, limit: usize) {
     list.push(value);
     list.drain(..list.len().saturating_sub(limit));

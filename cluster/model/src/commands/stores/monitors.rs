@@ -1,6 +1,6 @@
-//! Decides which stores are silent, and keeps what their agents report.
+//! Decides which stores are *silent*: their events are overdue. A *monitor* has a store's last heartbeat and the deadline for its next.
 //!
-//! Nothing here writes to the ledger: released consumers know two kinds of record, and silence concerns neither a row nor an order.
+//! Nothing here writes to the ledger, because its consumers know only movements and order events, and a silence is neither.
 //! A store's monitor keeps its latest silences instead.
 
 use crate::tables::monitors::Monitor;
@@ -26,8 +26,10 @@ impl Inventory {
         }
     }
 
+    /// Extends the deadline of each live store after a cluster outage, during which it could not send heartbeats.
     fn excuse_live_stores(&mut self) {
-        for (store, monitor) in self.monitors.all().clone().iter().filter(|(_, it)| !it.is_silent()) {
+        let monitors = self.monitors.all().clone();
+        for (store, monitor) in monitors.iter().filter(|(_, monitor)| !monitor.is_silent()) {
             let excused_until = self.clock.now.plus(monitor.liveness.silent_after_ms.min(MAX_GRACE_MS));
             let deadline = monitor.deadline.max(excused_until);
             self.set_monitor(store, Some(Monitor { deadline, excused_until, ..monitor.clone() }));

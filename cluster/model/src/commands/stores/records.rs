@@ -8,7 +8,7 @@ use crate::tables::store_records::digest;
 use crate::{Cause, Inventory, MovementKind, ReasonCode, StoreId, StoreRecord, TradingState};
 
 impl Inventory {
-    /// Begins and ends the pauses that are due.
+    /// Applies the scheduled starts and ends of stores' pauses whose time has come.
     #[inline]
     pub(crate) fn sweep_pauses(&mut self, step: &mut Step) {
         while let Some((_, store)) = self.store_records.next_change().filter(|it| it.0 <= self.clock.utc().0)
@@ -20,6 +20,7 @@ impl Inventory {
         }
     }
 
+    /// Stores or deletes a store's record. If its trading state changes, a `Policy` movement on its first row tells the feed's consumers.
     pub(super) fn set_store_record(
         &mut self,
         step: &mut Step,

@@ -14,7 +14,7 @@ pub struct SetGroup<'a> {
     pub group: &'a GroupId,
     /// The stores in order of preference.
     pub stores: &'a [StoreId],
-    /// `None` keeps the group's, so that a client that only knows about stores cannot reset it.
+    /// `None` keeps the group's strategy, so that a client that does not know about strategies cannot reset it.
     pub strategy: Option<Strategy>,
 }
 
@@ -71,10 +71,7 @@ impl<'a> Handler<'a> for SetGroup<'a> {
 impl SetGroup<'_> {
     /// The group as it is after the command.
     fn result(&self, state: &Inventory) -> GroupView {
-        GroupView::new(
-            self.group,
-            self.stores,
-            self.strategy.unwrap_or_else(|| state.strategy_of(self.group)),
-        )
+        let strategy = self.strategy.unwrap_or_else(|| state.strategy_of(self.group));
+        GroupView::new(self.group, self.stores, strategy)
     }
 }

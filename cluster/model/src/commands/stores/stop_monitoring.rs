@@ -15,6 +15,7 @@ impl<'a> Handler<'a> for StopMonitoring<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let store = self.store;
         state.set_monitor(store, None);
+        // If only its heartbeats made the store known, its id must stop blocking look-alike ids.
         if state.stores.find(store.as_str()).is_none() {
             state.store_spellings.remove(store);
         }
