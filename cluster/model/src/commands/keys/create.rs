@@ -27,11 +27,8 @@ impl<'a> Handler<'a> for CreateKey<'a> {
 
     fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
         let known = state.api_keys.get(self.name).map(|key| (key.secret, key.roles, key.stores.as_deref()));
-        retry_if(
-            known == Some((self.secret, self.roles, self.stores)),
-            Outcome::ApiKeyCreated(self.name.clone()),
-            0,
-        )
+        let is_reached = known == Some((self.secret, self.roles, self.stores));
+        retry_if(is_reached, Outcome::ApiKeyCreated(self.name.clone()), 0)
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {

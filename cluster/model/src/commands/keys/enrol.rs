@@ -1,4 +1,4 @@
-//! Enrols a device. The enrolment is stored as a key whose secret is a one-time code, and which authenticates nobody.
+//! Enrols a device. The enrolment is stored as an API key that cannot authenticate, with a one-time code that `redeem` exchanges.
 
 use crate::commands::{Context, Decision, Handler, Step};
 use crate::{Actor, Inventory, Properties, Roles, SecretHash, StoreId, Target};
@@ -21,11 +21,7 @@ impl<'a> Handler<'a> for Enrol<'a> {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         state.check_no_look_alike(self.store)?;
-        state.replace_enrolment(
-            self.name,
-            self.code.of_enrolment(),
-            self.roles,
-            Some(std::slice::from_ref(self.store)),
-        )
+        let stores = std::slice::from_ref(self.store);
+        state.replace_enrolment(self.name, self.code.of_enrolment(), self.roles, Some(stores))
     }
 }

@@ -1,4 +1,4 @@
-//! Ends old secrets of an API key now. The newest always stays valid.
+//! Expires an API key's older secrets immediately, which ends the overlap of a rotation. The newest secret always stays valid.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
 use crate::{Actor, Inventory, MAX_KEY_STORES, Properties, Refusal, Target};
@@ -15,7 +15,7 @@ impl<'a> Handler<'a> for ExpireSecrets<'a> {
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
-        // The digest covers the key's stores.
+        // Storing the key hashes its list of stores for the digest.
         scale.once().plus(MAX_KEY_STORES as u64 / 10 * RESERVATION)
     }
 

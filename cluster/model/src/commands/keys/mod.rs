@@ -31,7 +31,7 @@ impl Inventory {
         Some(key)
     }
 
-    /// Stores the UTC time of each key from before model version 7, so that it stops shifting.
+    /// Stores the UTC creation time of each key from before model version 7. A time that is derived shifts with the clock's offset.
     pub(crate) fn pin_api_key_times(&mut self) {
         for old in self.api_keys.frozen().iter() {
             let key = ApiKey { at_utc: Some(old.at.to_utc(self.clock.utc().1)), ..old.clone() };
@@ -39,6 +39,7 @@ impl Inventory {
         }
     }
 
+    /// Creates a key, unless its name or its secret is in use, or it exceeds the limit on keys or on stores.
     fn create_api_key(
         &mut self,
         name: &Actor,
@@ -58,15 +59,9 @@ impl Inventory {
         }
         let stores = stores.map(<[StoreId]>::to_vec);
         let at_utc = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
-        let key = ApiKey {
-            name: name.clone(),
-            secret,
-            roles,
-            stores,
-            at: self.clock.now,
-            at_utc,
-            tagged: TaggedKey::default(),
-        };
+        let at = self.clock.now;
+        let tagged = TaggedKey::default();
+        let key = ApiKey { name: name.clone(), secret, roles, stores, at, at_utc, tagged };
         // Two keys with the same secret would make the caller's identity ambiguous.
         if !self.api_keys.can_insert(&key) {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
@@ -84,7 +79,7 @@ impl Inventory {
         stores: Option<&[StoreId]>,
     ) -> Decision {
         if self.api_keys.get(name).is_some_and(|key| key.secret.is_enrolment()) {
-            // The new key must not be refused once the old one is gone.
+            // Check for a duplicate secret first, because a refusal must not have removed the enrolment.
             if self.api_keys.of_secret(&secret).is_some_and(|other| other.name != *name) {
                 return Err(Refusal::InvalidEnrolment);
             }

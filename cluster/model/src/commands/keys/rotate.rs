@@ -22,7 +22,7 @@ impl<'a> Handler<'a> for RotateKey<'a> {
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
-        // The digest covers the key's stores.
+        // Storing the key hashes its list of stores for the digest.
         scale.once().plus(MAX_KEY_STORES as u64 / 10 * RESERVATION)
     }
 
@@ -40,6 +40,7 @@ impl<'a> Handler<'a> for RotateKey<'a> {
         let (now, offset_ms) = state.clock.utc();
         let created_at = key.view(offset_ms).at_utc;
         let secrets = &mut key.tagged.secrets;
+        // A key has no list of secrets until its first rotation.
         if secrets.is_empty() {
             secrets.push((key.secret, KeySecret { number: 1, created_at, ..KeySecret::default() }));
         }
