@@ -11,7 +11,7 @@ pub struct KeepLetter<'a> {
 
 impl<'a> Handler<'a> for KeepLetter<'a> {
     fn properties(&self) -> Properties<'a> {
-        // A store's agent keeps the events that the cluster refuses, as the sync service does for its callers.
+        // A store's agent files the events that the cluster has refused, so the stock role suffices for letters from a store.
         let is_from_store = self.letter.direction == Direction::FromStore;
         Properties {
             other_role: is_from_store.then_some(Role::Stock),
@@ -26,10 +26,11 @@ impl<'a> Handler<'a> for KeepLetter<'a> {
         super::letter_work(scale, self.letter.id, self.letter.body.as_bytes().len())
     }
 
+    /// A letter that is already stored as dead is a retry. A requeued one is not, because this reports that its redelivery has failed.
     fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
         let NewLetter { id, store, direction, body, .. } = self.letter;
         let Ok(ix) = state.known_letter(id) else {
-            // The conflict was over before its notice arrived.
+            // A notice whose pending match has settled in the meantime is obsolete, so it is acknowledged and not stored.
             let is_over = state.recent.events_under(IndexKey::notice(id)).any(|(_, event)| event.is_settled);
             return retry_if(is_over, Outcome::DeadLetter(id), 0);
         };

@@ -30,6 +30,7 @@ impl<'a> Handler<'a> for Subscribe<'a> {
         scale.once().plus(2 * RESERVATION)
     }
 
+    /// The same id and settings are a retry if the secret is known, and a rotation if it is new. Other settings are a conflict.
     fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
         let Some(ix) = state.subscriptions.find(self.id.uuid()) else { return Ok(None) };
         let known = state.subscriptions.get(ix);
@@ -44,10 +45,12 @@ impl<'a> Handler<'a> for Subscribe<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let Self { id, store, url, secret, description, signals, order_events } = *self;
         if let Some(ix) = state.subscriptions.find(id.uuid()) {
-            state.change_subscription(ix, |known| {
-                known.secrets.insert(0, secret.clone());
-                known.secrets.truncate(LIVE_SECRETS);
-            });
+            // `retry` has checked that only the secret differs, so this is a rotation.
+            let known = state.subscriptions.get_mut(ix);
+            let before = known.digest();
+            known.secrets.insert(0, secret.clone());
+            known.secrets.truncate(LIVE_SECRETS);
+            state.sums.registry = state.sums.registry.wrapping_sub(before).wrapping_add(known.digest());
             return Ok(Success::applied(Outcome::Subscribed(id)));
         }
         let limit = state.config.max_subscriptions;
@@ -67,14 +70,5 @@ impl<'a> Handler<'a> for Subscribe<'a> {
         state.sums.registry = state.sums.registry.wrapping_add(subscription.digest());
         state.subscriptions.insert(subscription);
         Ok(Success::applied(Outcome::Subscribed(id)))
-    }
-}
-
-impl Inventory {
-    fn change_subscription(&mut self, ix: u32, change: impl FnOnce(&mut Subscription)) {
-        let before = self.subscriptions.get(ix).digest();
-        change(self.subscriptions.get_mut(ix));
-        let after = self.subscriptions.get(ix).digest();
-        self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
     }
 }

@@ -19,10 +19,8 @@ impl<'a> Handler<'a> for Unsubscribe {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let subscription = self.subscription;
-        let ix = state
-            .subscriptions
-            .find(subscription.uuid())
-            .ok_or(Refusal::UnknownSubscription { subscription })?;
+        let found = state.subscriptions.find(subscription.uuid());
+        let ix = found.ok_or(Refusal::UnknownSubscription { subscription })?;
         let removed = state.subscriptions.remove(ix);
         state.sums.registry = state.sums.registry.wrapping_sub(removed.digest());
         Ok(Success::applied(Outcome::Unsubscribed(removed.id)))
