@@ -15,7 +15,7 @@ impl<'a> Handler<'a> for BeginBatch {
         }
     }
 
-    /// Only a marker that is out of place gets here.
+    /// Refuses a misplaced marker. One that starts a batch is consumed by `apply::transaction`, and never reaches this.
     fn apply(&self, _: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         Err(Refusal::BatchAborted)
     }

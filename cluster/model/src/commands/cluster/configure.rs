@@ -36,8 +36,7 @@ impl<'a> Handler<'a> for Configure<'a> {
     }
 }
 
-/// Refuses settings that retain ended holds for less time than idempotency keys, because a stored reply refers to a hold only by
-/// id.
+/// Refuses to retain ended holds for less time than idempotency keys, because a stored reply refers to its hold only by id.
 fn check_windows(config: &Config, changes: &[ConfigChange]) -> Result<(), Refusal> {
     if config.ended_window_ms >= config.key_window_ms {
         return Ok(());

@@ -21,7 +21,7 @@ impl<'a> Handler<'a> for RaiseModelVersion {
         let to = self.to;
         let current = state.clock.model_version;
         if to < current {
-            // A refusal can be stored under a key, so this one must not depend on the release that replays it. That of 0.4 said 8.
+            // The refusal may be stored under an idempotency key, so it must be the same in every release. Release 0.4 reports 8.
             return Err(Refusal::ModelVersion { current, supported: current.max(VERSION_8) });
         }
         if to > MODEL_VERSION {
@@ -29,6 +29,7 @@ impl<'a> Handler<'a> for RaiseModelVersion {
         }
         let (old, new) = (state.rules(), Rules::for_version(to));
         state.clock.model_version = to;
+        // Each migration runs once, when its rule first comes into force.
         if new.fixed_creation_times && !old.fixed_creation_times {
             state.pin_letter_times();
             state.pin_api_key_times();

@@ -1,4 +1,4 @@
-//! Only advances the clock, which `apply` has done already. It also stands for the archive look-up at the end of an entry.
+//! A no-op whose log entry advances cluster time, so that holds expire. An entry's archive look-up is handled as a tick too.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, Step, Success};
 use crate::{Inventory, Properties, Target};

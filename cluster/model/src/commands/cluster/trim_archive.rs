@@ -1,4 +1,4 @@
-//! Forgets the oldest archived records. The leader proposes it once they are past their retention.
+//! Deletes the oldest archived records. The leader proposes this once they are past their retention.
 
 use crate::commands::{Context, Decision, Handler, OutcomeRef, Step, Success};
 use crate::{Inventory, Properties, Seq, Target};
