@@ -1,4 +1,4 @@
-//! Compares baskets by their totals of each stocked item, whatever the stores.
+//! Compares two baskets by their total quantity of each stocked item. Kits count as their components, and stores are ignored.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +8,11 @@ use crate::tables::HoldSlot;
 use crate::tables::catalog::Components;
 use crate::{ChangedTotal, ExpectedLine, HoldId, Inventory, ItemId, OrderId, Refusal};
 
-/// A stocked item and some of its units. An item may repeat.
+/// A stocked item and a quantity of it. A list may name the same item more than once.
 type Units = (ItemId, u128);
 
 impl Inventory {
-    /// Refuses a cart, or the hold of an unpaid order, that has other goods than those which were priced.
+    /// Refuses if the cart or order hold `ix` has other goods than the `expected` lines, if any, which the caller has priced.
     #[inline]
     pub(crate) fn check_expected_hold(
         &self,
@@ -43,6 +43,7 @@ impl Inventory {
         self.compare_expected(order, expected, &[], self.stocked_units(basket.items(), &[]).into_iter())
     }
 
+    /// Refuses if the item totals of `expected` and `actual` differ. `kits` has the components of each kit as it was ordered.
     fn compare_expected(
         &self,
         order: OrderId,
@@ -53,14 +54,11 @@ impl Inventory {
         // An item may have been renamed since the basket was filled or priced.
         let renamed = |(item, qty): Units| (self.final_id(&item).clone(), qty);
         let expected = expected.iter().map(|line| (self.final_id(&line.item_id), line.qty.get()));
-        compare_totals(
-            order,
-            self.stocked_units(expected, kits).into_iter().map(renamed),
-            actual.map(renamed),
-        )
+        let expected = self.stocked_units(expected, kits).into_iter().map(renamed);
+        compare_totals(order, expected, actual.map(renamed))
     }
 
-    /// Replaces each kit among `items` with its components: those that it had when it was `ordered`, or else today's.
+    /// Expands each kit among `items` into its components: those in `ordered`, as of the order's time, or else those in the catalog.
     pub(super) fn stocked_units<'a>(
         &self,
         items: impl Iterator<Item = (&'a ItemId, u64)>,
@@ -81,7 +79,7 @@ impl Inventory {
     }
 }
 
-/// Refuses `requested` units whose total of any item differs from that of the `open` ones.
+/// Refuses with `TotalsChanged`, which lists the items whose `requested` total differs from their `open` total.
 pub(super) fn compare_totals(
     order: OrderId,
     requested: impl IntoIterator<Item = Units>,
@@ -104,19 +102,18 @@ pub(super) fn compare_totals(
     if items.is_empty() { Ok(()) } else { Err(Refusal::TotalsChanged { order, items, omitted: 0 }) }
 }
 
-/// The lines of a new order's hold. Without the owner and the time to live, they can be compared with [`NewLines`].
+/// Hashes the lines of a new order's hold. The hash omits the owner and the time to live, so that it is comparable with [`NewLines`].
 pub struct OrderedLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
 
 impl Content for OrderedLines<'_, '_> {
     fn hash(&self, order: LineOrder) -> u64 {
         let request = HoldRequest::for_order(self.0, HoldId::from_uuid(uuid::Uuid::nil()), None, None);
-        self.1
-            .fixed_hash(&request, order)
-            .unwrap_or_else(|| content_hash(&(self.0, order.of(self.1.sourced))))
+        let fixed = self.1.fixed_hash(&request, order);
+        fixed.unwrap_or_else(|| content_hash(&(self.0, order.of(self.1.sourced))))
     }
 }
 
-/// The lines that replace those of an order.
+/// Hashes a request to replace an order's lines, so that its retry is recognised.
 pub struct NewLines<'a, 'b>(pub OrderId, pub &'a Basket<'b>);
 
 impl Content for NewLines<'_, '_> {

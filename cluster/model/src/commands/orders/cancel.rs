@@ -23,13 +23,13 @@ pub struct Cancel<'a> {
     pub amount: Option<Amount>,
     /// Whether nothing is owed, as after a chargeback.
     pub no_refund: bool,
-    /// Whether the refund waits for a person if its lines would have to be priced.
+    /// Whether to hold the refund until a person states its amount, instead of leaving the refund's recipient to price the lines.
     pub hold_refund: bool,
     /// The payments that the buyer's bank has taken back. Only the others are refunded.
     pub charged_back: &'a [PaymentId],
     pub conditions: Conditions,
     pub reason: Option<&'a Reason>,
-    /// The id of the request's idempotency key, from which a derived refund id derives too.
+    /// The id of the request's idempotency key. It is an input to the derived refund id of a partial cancellation.
     pub key: Option<u128>,
     pub sent_hash: SentHash,
 }
@@ -76,25 +76,24 @@ impl<'a> Handler<'a> for Cancel<'a> {
         let order = state.orders.get(ix);
         let has_new_chargebacks = !new_chargebacks(order, self.charged_back)?.is_empty();
         match self.earlier_cancellation(state, ix)? {
-            // The first request may have made these payments due for a refund, and a success would deny that.
+            // The first attempt may have made a refund due from these payments. A success would wrongly say that none is owed from them.
             Some(_) if has_new_chargebacks => Err(order.conflict()),
             retry => Ok(retry),
         }
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
-        let (request, conditions) = (*self, self.conditions);
         let ix = cx.order(self.order)?;
         let by = cx.by.with_note(self.reason, None);
         if !state.rules().held_refunds {
-            return state.cancel_before_holds(step, by, ix, request, conditions);
+            return state.cancel_before_holds(step, by, ix, *self, self.conditions);
         }
-        let plan = state.plan_cancellation(ix, request, conditions, |order, units| {
-            state.plan_refunded(order, request, units)
+        let plan = state.plan_cancellation(ix, *self, self.conditions, |order, units| {
+            state.plan_refunded(order, *self, units)
         })?;
         state.record_chargebacks(ix, &plan.charged_back);
-        state.price_substitutes(ix, &plan.effect);
-        state.apply_cancellation(step, by, ix, request, plan.effect);
+        state.record_paid_for_lines(ix, &plan.effect);
+        state.apply_cancellation(step, by, ix, *self, plan.effect);
         for payment in &plan.charged_back {
             state.withdraw_refunds(step, by, ix, payment);
         }
@@ -103,7 +102,7 @@ impl<'a> Handler<'a> for Cancel<'a> {
 }
 
 impl Cancel<'_> {
-    /// Finds the earlier cancellation with the request's refund id, or else the one that has ended the order.
+    /// Recognises a retry, either by its refund id or, for a cancellation of the whole order, by the way in which the order has ended.
     fn earlier_cancellation(&self, state: &Inventory, ix: OrderSlot) -> Retry {
         let order = state.orders.get(ix);
         if let Some(id) = self.refund {
@@ -119,7 +118,7 @@ impl Cancel<'_> {
         }
         let refunded = order.refunds().iter().find(|known| known.seq.0 == order.status_seq);
         let unrefunded = order.progress().cancellations.iter().find(|known| known.seq.0 == order.status_seq);
-        // A success tells the caller that the refund which it names is on its way, or that none is owed if it has waived that.
+        // A success promises that the named refund is due, or that none is if the caller waived it. The earlier ending must match.
         let is_reached = match (self.unpaid_hash(state.rules()), order.status) {
             (Some(hash), _) => {
                 let is_same = refunded.is_some_and(|known| known.content == state.content(self))
@@ -135,13 +134,13 @@ impl Cancel<'_> {
         retry_if(is_reached, ix, order.status_seq)
     }
 
-    /// The hash for the cancellation of an unpaid order, if the request names a refund.
+    /// Hashes the refund id and amount, if any. An unpaid order records no refund, so it stores this hash to recognise a retry.
     pub fn unpaid_hash(&self, rules: Rules) -> Option<u64> {
         let names_refund = self.refund.is_some() || self.amount.is_some();
         (rules.named_refunds_checked && names_refund).then(|| content_hash(&(self.refund, self.amount)))
     }
 
-    /// The hash with the `merged` lines, which does not depend on how the request spells them.
+    /// Hashes the request with the `merged` lines in place of its own, so that reordering or splitting lines does not change the hash.
     pub fn merged_hash(&self, merged: &[Line]) -> u64 {
         Cancel { lines: self.lines.map(|_| merged), ..*self }.hash(LineOrder::Sorted)
     }
@@ -157,7 +156,7 @@ impl Content for Cancel<'_> {
     }
 }
 
-/// A cancellation of committed units for which nothing is owed. It has a hash of its own.
+/// A cancellation of committed units that owes no refund. Its content hash also covers `no_refund`.
 pub struct Unrefunded<'a>(pub Cancel<'a>);
 
 impl Content for Unrefunded<'_> {

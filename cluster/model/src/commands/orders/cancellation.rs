@@ -1,4 +1,4 @@
-//! Plans and books the cancellation of an unpaid order, or of open units of a committed one.
+//! Plans and applies a cancellation. Planning only reads the state and may refuse. Applying a plan cannot fail.
 
 use super::cancel::{Cancel, Unrefunded};
 use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
@@ -15,13 +15,13 @@ use std::borrow::Cow;
 
 /// A cancellation that can no longer be refused.
 pub struct CancelPlan<'a> {
-    /// The payments of whose chargeback the request is the first report.
+    /// The payments that this request reports as charged back for the first time.
     pub charged_back: Vec<PaymentId>,
     pub effect: CancelEffect<'a>,
 }
 
 pub enum CancelEffect<'a> {
-    /// The order awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
+    /// The order awaits payment or has expired. Cancelling an expired order stops a late payment from buying it.
     Unpaid {
         is_expired: bool,
     },
@@ -37,14 +37,14 @@ pub struct CancelledUnits<'a> {
     pub lines: Vec<Line>,
     /// Whether no unit stays open.
     pub takes_all: bool,
-    /// Whether no unit of the order has left.
+    /// Whether no unit of the order has been fulfilled.
     pub is_unfulfilled: bool,
 }
 
 pub struct UnrefundedCancellation<'a> {
     pub units: CancelledUnits<'a>,
     pub id: RefundId,
-    /// Whether the lines may cost more than was charged back, which matters if another payment is reported later.
+    /// Whether the request stated no amount for paid units. They may cost more than was charged back, so a later payment may owe more.
     pub is_unpriced: bool,
 }
 
@@ -57,7 +57,7 @@ pub struct RefundedCancellation<'a> {
 }
 
 impl Inventory {
-    /// Decides a cancellation. If money is owed, `plan_refunded` gets the order as it is after the request's chargebacks.
+    /// Validates a cancellation and decides its effect. `plan_refunded` plans any refund, from the order with the new chargebacks.
     pub(crate) fn plan_cancellation<'a>(
         &self,
         ix: OrderSlot,
@@ -87,6 +87,7 @@ impl Inventory {
         Ok(CancelPlan { charged_back, effect })
     }
 
+    /// Resolves the requested `lines` (`None` means all) to open units of the order. Refuses if they exceed what is open.
     fn cancelled_units<'a>(
         &self,
         ix: OrderSlot,
@@ -105,6 +106,7 @@ impl Inventory {
         })
     }
 
+    /// Plans the refund for cancelled `units`, by splitting the stated amount, or else the unpriced lines, among the order's payments.
     pub(crate) fn plan_refunded<'a>(
         &self,
         order: &Order,
@@ -119,7 +121,7 @@ impl Inventory {
         Ok(self.refunded_cancellation(order, request, units, plan))
     }
 
-    /// Gives the refund for `units` its id and its key.
+    /// Completes a refund plan with the refund's id and with the hash from which its provider idempotency key is derived.
     pub(crate) fn refunded_cancellation<'a>(
         &self,
         order: &Order,
@@ -133,8 +135,13 @@ impl Inventory {
         RefundedCancellation { requested, refund, key_content, extent }
     }
 
+    /// Returns the caller's refund id, or else derives an unused one from the request, so that a retry after a restore gets the same id.
+    /// The idempotency key tells two partial cancellations of equal lines apart.
     fn cancellation_id(&self, order: &Order, request: Cancel<'_>, lines: &[Line]) -> RefundId {
-        request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, lines))
+        request.refund.cloned().unwrap_or_else(|| {
+            let key = request.key.filter(|_| request.lines.is_some());
+            unused_refund_id(order, content_hash(&(request.merged_hash(lines), key)))
+        })
     }
 
     pub(crate) fn record_chargebacks(&mut self, ix: OrderSlot, payments: &[PaymentId]) {
@@ -158,6 +165,7 @@ impl Inventory {
         }
     }
 
+    /// Cancels a whole placed or expired order: releases its units, refunds its deposits and makes its authorizations due for a void.
     fn cancel_unpaid(
         &mut self,
         step: &mut Step,
@@ -194,6 +202,7 @@ impl Inventory {
         }
     }
 
+    /// Releases the cancelled units and records their refunds, which are held if a person must first state the amount.
     fn cancel_refunded(
         &mut self,
         step: &mut Step,
@@ -202,7 +211,7 @@ impl Inventory {
         plan: RefundedCancellation<'_>,
     ) {
         debug_assert!(!plan.refund.shares.is_empty(), "a refund draws on a payment");
-        let first = self.orders.get(ix).refunds().len();
+        let first_new_refund = self.orders.get(ix).refunds().len();
         if let Some(content) = plan.key_content {
             self.assign_refund_key(ix, Owed::Refund(plan.refund.id.clone()), content);
         }
@@ -212,10 +221,11 @@ impl Inventory {
             self.hold_for_amount(ix, &plan.refund.id);
         }
         self.record_refunds(step, by, ix, plan.refund);
-        self.follow_up_refunds(step, by, ix, plan.extent, first);
+        self.follow_up_refunds(step, by, ix, plan.extent, first_new_refund);
         self.update_picks(step, by, ix, &[]);
     }
 
+    /// Releases the units and records a cancellation without a refund. If that cancels the order, refunds its deposits unless waived.
     fn cancel_unrefunded(
         &mut self,
         step: &mut Step,
@@ -256,8 +266,8 @@ impl Inventory {
             .expect("the plan has checked the units");
     }
 
-    /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
-    /// `Cancelled` before it, as an unpaid one does.
+    /// Ends the order if the release has left it without open units, and emits `Cancelled` if none were fulfilled. The caller must next
+    /// emit the event that lists the cancelled units, because the order stores that event's sequence number.
     fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         let is_cancelled = self.holds.get(self.hold_of(ix)).status() == HoldStatus::Released;
         self.end_if_settled(ix, Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled)));
@@ -265,17 +275,11 @@ impl Inventory {
             self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
         }
     }
-
-    /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
-    /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
-    fn generated_refund_id(&self, order: &Order, request: Cancel<'_>, lines: &[Line]) -> RefundId {
-        let key = request.key.filter(|_| request.lines.is_some());
-        unused_refund_id(order, content_hash(&(request.merged_hash(lines), key)))
-    }
 }
 
+/// Plans the cancellation of an order that does not await fulfillment. It must be placed or expired, and be cancelled as a whole.
 fn plan_unpaid<'a>(order: &Order, request: Cancel<'a>) -> Result<CancelEffect<'a>, Refusal> {
-    // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
+    // Deposits are refunded in full, so a stated amount is refused rather than ignored.
     let is_partial =
         request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
     match order.status {
@@ -285,6 +289,8 @@ fn plan_unpaid<'a>(order: &Order, request: Cancel<'a>) -> Result<CancelEffect<'a
     }
 }
 
+/// Whether cancelling committed units creates a refund. Unless the caller waives it, it does if the order is paid and has a refundable
+/// payment, or if the request states an amount to take from the deposits.
 fn owes_refund(order: &Order, request: Cancel<'_>) -> bool {
     let is_waived = request.no_refund;
     #[cfg(feature = "planted-bugs")]

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use crate::commands::holds::allowance::Excess;
 use crate::commands::refunds::records::{NewRefund, unused_refund_id};
-use crate::commands::refunds::sharing::{PaymentShare, share_amount};
+use crate::commands::refunds::sharing::share_amount;
 use crate::commands::{
     Attribution, Conditions, Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Step,
     Success, Terms, Work, content_hash,
 };
 use crate::tables::{HoldLine, Order, OrderSlot, RowSlot};
 use crate::{
-    Amount, Edit, EditId, EditRequest, Effect, Inventory, Line, OrderEventDetail, OrderEventKind, OrderId,
-    OrderPart, Properties, RefundId, Refusal, Role, Target, WEIGHED,
+    Edit, EditId, EditRequest, Effect, Inventory, Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart,
+    Properties, RefundId, Refusal, Role, Target, WEIGHED,
 };
 
 pub struct EditOrder<'a> {
@@ -56,23 +56,25 @@ impl<'a> Handler<'a> for EditOrder<'a> {
         let Self { request, ref terms, conditions, .. } = *self;
         let ix = cx.order(self.order)?;
         let by = cx.by.with_note(&request.reason, None);
-        let (order, old) = (state.orders.get(ix), state.hold_of(ix));
+        let order = state.orders.get(ix);
+        let old_hold = state.hold_of(ix);
         let content = state.content(self);
         state.check_changeable(ix, conditions, order.progress().edited_lines())?;
         state.check_edit_is_current(ix, conditions)?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
-            Some(amount) => state.plan_edit_refund(ix, amount)?,
+            Some(amount) if state.rules().payment_accounts => share_amount(order, amount, None)?,
+            Some(amount) => state.plan_edit_refund_before_accounts(ix, amount)?,
             None => Vec::new(),
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
         let before = state.open_rows(ix);
-        let launches =
-            state.plan_launches(step, (Some(old), None), (&[], &request.lines), terms, Excess::Refuse)?;
-        let bound = state.source(terms, &request.lines, Some(old), false)?;
+        let replaced = (Some(old_hold), None);
+        let launches = state.plan_launches(step, replaced, (&[], &request.lines), terms, Excess::Refuse)?;
+        let bound = state.source(terms, &request.lines, Some(old_hold), false)?;
         state.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
         state.count_units(state.hold_of(ix), launches);
         state.end_rerouting_unless_covering(ix, &request.lines);
-        state.keep_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
+        state.record_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
         state.record_edit(step, by, ix, (request.id.clone(), content), &before, refund.clone());
         if let Some(id) = refund {
             state.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
@@ -94,8 +96,8 @@ impl Content for EditOrder<'_> {
 }
 
 impl Inventory {
-    /// An edit restates all open units, so one that was prepared before those changed would bring back units that are gone. Another
-    /// edit changes the order's hold, but a cancellation and a hand-over change only its version.
+    /// Requires a version condition on an edit that may be stale. An edit restates all open units, so a stale one would bring back units
+    /// that have since been cancelled or handed over. A condition on the hold id only detects another edit.
     fn check_edit_is_current(&self, ix: OrderSlot, conditions: Conditions) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         let has_ended_units =
@@ -108,19 +110,12 @@ impl Inventory {
         Ok(())
     }
 
-    fn plan_edit_refund(&self, ix: OrderSlot, amount: Amount) -> Result<Vec<PaymentShare>, Refusal> {
-        if !self.rules().payment_accounts {
-            return self.plan_edit_refund_before_accounts(ix, amount);
-        }
-        share_amount(self.orders.get(ix), amount, None)
-    }
-
-    /// By row, the open units of order `ix`.
+    /// Returns the open quantity of order `ix` on each row.
     pub(crate) fn open_rows(&self, ix: OrderSlot) -> BTreeMap<RowSlot, u64> {
         self.holds.get(self.hold_of(ix)).reserved_lines().collect()
     }
 
-    /// Records how the open units of order `ix` differ from those `before`.
+    /// Records an edit as the difference between the order's open units `before` and its current ones, and emits `Edited`.
     pub(crate) fn record_edit(
         &mut self,
         step: &mut Step,
@@ -130,13 +125,14 @@ impl Inventory {
         before: &BTreeMap<RowSlot, u64>,
         refund: Option<RefundId>,
     ) {
-        let (after, part) = (self.open_rows(ix), OrderPart::Edit(id.clone()));
-        let (added, removed) = (self.excess_over(&after, before), self.excess_over(before, &after));
+        let after = self.open_rows(ix);
+        let part = OrderPart::Edit(id.clone());
+        let added = self.excess_over(&after, before);
+        let removed = self.excess_over(before, &after);
         if self.rules().edits_explained && by.reason.is_some_and(|reason| reason.as_str() == WEIGHED) {
             let changed = after.iter().filter(|(row, qty)| before.get(row).is_some_and(|old| old != *qty));
-            let weights = Vec::from_iter(
-                changed.filter_map(|(&row, &qty)| Some((id.clone(), self.line_on(row, qty)?))),
-            );
+            let weights = changed.filter_map(|(&row, &qty)| Some((id.clone(), self.line_on(row, qty)?)));
+            let weights = Vec::from_iter(weights);
             self.change_order_tags(ix, |tags| tags.rare.weights.extend(weights));
         }
         let edit = Edit { id, added, removed, refund, seq: self.clock.last_seq.next(), content };
@@ -145,7 +141,7 @@ impl Inventory {
         self.emit_part_event(step, by, ix, OrderEventKind::Edited, OrderEventDetail { part, lines }, None);
     }
 
-    /// The units by which each row of `units` exceeds `base`.
+    /// Returns a line for each row on which `units` exceeds `base`, with the difference as its quantity.
     fn excess_over(&self, units: &BTreeMap<RowSlot, u64>, base: &BTreeMap<RowSlot, u64>) -> Vec<Line> {
         let excess = |(&row, qty): (&RowSlot, &u64)| {
             self.line_on(row, qty.saturating_sub(*base.get(&row).unwrap_or(&0)))

@@ -33,6 +33,7 @@ impl Inventory {
         });
     }
 
+    /// Hands over open units of a deferred order: books them as sold, records the fulfillment, and ends the order if none stay open.
     pub(crate) fn fulfil(
         &mut self,
         step: &mut Step,
@@ -41,10 +42,12 @@ impl Inventory {
         request @ FulfilRequest { id, lines, taking, .. }: FulfilRequest<'_>,
         conditions: Conditions,
     ) -> Decision {
-        let (earlier, part) = (self.orders.get(ix).fulfillments(), OrderPart::Fulfillment(id.clone()));
+        let earlier = self.orders.get(ix).fulfillments();
+        let part = OrderPart::Fulfillment(id.clone());
         self.check_awaits_fulfillment(ix)?;
         self.check_conditions(conditions, self.hold_of(ix), lines)?;
-        let (merged, content) = (lines.map(merge_lines).transpose()?, self.content(&request));
+        let merged = lines.map(merge_lines).transpose()?;
+        let content = self.content(&request);
         // A reversed fulfillment keeps its place in the list.
         let recorded = earlier.iter().map(|known| known.lines.len().max(1)).sum();
         let lines = self.open_units(ix, merged.as_deref(), recorded)?;
@@ -53,14 +56,8 @@ impl Inventory {
         let fulfillment = Fulfillment { id: id.clone(), lines: lines.clone(), seq, content };
         self.change_order(ix, |order| order.detail.get_or_insert_default().fulfillments.push(fulfillment));
         self.end_if_settled(ix, seq);
-        self.emit_part_event(
-            step,
-            by,
-            ix,
-            OrderEventKind::Fulfilled,
-            OrderEventDetail { part, lines: lines.clone() },
-            None,
-        );
+        let detail = OrderEventDetail { part, lines: lines.clone() };
+        self.emit_part_event(step, by, ix, OrderEventKind::Fulfilled, detail, None);
         self.update_picks(step, by, ix, &lines);
         Ok(Success::applied(ix))
     }
@@ -70,20 +67,19 @@ impl Inventory {
         if order.awaits_fulfillment() { Ok(()) } else { Err(order.conflict()) }
     }
 
-    /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
+    /// Returns the `requested` open units of order `ix` as lines, or all of them for `None`. Refuses a request that exceeds them, or that
+    /// would overflow the history list which already has `recorded` lines.
     pub(super) fn open_units(
         &self,
         ix: OrderSlot,
         requested: Option<&[MergedLine<'_>]>,
         recorded: usize,
     ) -> Result<Vec<Line>, Refusal> {
-        let parts =
-            self.parts(self.hold_of(ix), requested, |line| line.reserved).map_err(
-                |refusal| match refusal {
-                    Refusal::ExceedsHold { lines, omitted, .. } => Refusal::ExceedsOrder { lines, omitted },
-                    other => other,
-                },
-            )?;
+        let parts = self.parts(self.hold_of(ix), requested, |line| line.reserved);
+        let parts = parts.map_err(|refusal| match refusal {
+            Refusal::ExceedsHold { lines, omitted, .. } => Refusal::ExceedsOrder { lines, omitted },
+            other => other,
+        })?;
         if requested.is_some() && (recorded + parts.len()) as u64 > MAX_RECORDED_LINES {
             return Err(Refusal::OrderHistoryFull);
         }

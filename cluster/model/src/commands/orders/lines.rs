@@ -1,4 +1,4 @@
-//! Gives an order a new hold with other lines, so that a payment can name the lines that the buyer saw.
+//! Replaces an order's hold when its lines change. Each set of lines has its own hold id, so a payment can name what the buyer saw.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ const LINE_UNCHANGED: &str = "another line of the order changed";
 const REROUTED: &str = "rerouted";
 
 impl Inventory {
-    /// Gives an order the new `hold`, with its units on other rows.
+    /// Reroutes an order: replaces its hold with `hold`, which reserves `lines`, and marks the records with the reason `rerouted`.
     pub(super) fn move_lines(
         &mut self,
         step: &mut Step,
@@ -35,13 +35,14 @@ impl Inventory {
         terms: &Terms<'_>,
     ) -> Decision {
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
-        let (content, reason) = (content_hash(&(self.orders.get(ix).id, hold)), Reason::new(REROUTED).ok());
+        let content = content_hash(&(self.orders.get(ix).id, hold));
+        let reason = Reason::new(REROUTED).ok();
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Rerouted), ..by };
         self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
     }
 
-    /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
-    /// Returns whether the rerouting has ended.
+    /// Turns off the order's automatic rerouting unless its new `lines` come from the rerouting group, and returns whether it did. A caller
+    /// who names a store or another group has chosen the source, perhaps because the buyer collects the goods there.
     pub(super) fn end_rerouting_unless_covering(&mut self, ix: OrderSlot, lines: &[SourcedLine]) -> bool {
         let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
         let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
@@ -51,7 +52,7 @@ impl Inventory {
         ends
     }
 
-    /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
+    /// Refuses to change an order's lines if it has ended, if `conditions` fail, or if its `recorded` changes have reached the limit.
     pub(crate) fn check_changeable(
         &self,
         ix: OrderSlot,
@@ -65,6 +66,7 @@ impl Inventory {
         if recorded as u64 >= MAX_RECORDED_LINES { Err(Refusal::OrderHistoryFull) } else { Ok(()) }
     }
 
+    /// Replaces the order's hold with [`Self::swap_hold`], records the replacement so that a retry is recognised, and updates the picks.
     pub(super) fn replace_and_record(
         &mut self,
         step: &mut Step,
@@ -88,7 +90,8 @@ impl Inventory {
         Ok(success)
     }
 
-    /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
+    /// Releases the order's hold and reserves `lines` in a new one with the same owner and deadline. Fulfilled and cancelled quantities
+    /// carry over. If the old hold already reserves exactly `lines`, it may be kept, and the result is then "unchanged".
     pub(crate) fn swap_hold(
         &mut self,
         step: &mut Step,
@@ -98,20 +101,24 @@ impl Inventory {
         lines: &[Line],
         terms: &Terms<'_>,
     ) -> Decision {
-        let (merged, content) = (merge_lines(lines)?, self.content(request));
-        let (order, old) = (self.orders.get(ix), self.hold_of(ix));
-        let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
+        let merged = merge_lines(lines)?;
+        let content = self.content(request);
+        let order = self.orders.get(ix);
+        let old = self.hold_of(ix);
+        let old_hold = self.holds.get(old);
+        let is_committed = order.awaits_fulfillment();
+        let id = order.id;
         // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
         let may_keep = order.detail.is_some()
-            || (self.rules().replacements_recorded && self.has_content(had.content, request));
+            || (self.rules().replacements_recorded && self.has_content(old_hold.content, request));
         if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
-            let seq = Seq(had.made_seq.max(order.made_seq - 1)).next();
+            let seq = Seq(old_hold.made_seq.max(order.made_seq - 1)).next();
             self.force_in_place(old, terms);
             return Ok(Success::unchanged(ix, seq));
         }
-        let (owner, deadline) = (had.owner.clone(), NewDeadline::of(had));
-        // An order that is unpaid again may have cancelled units.
-        let has_history = is_paid || !order.tagged.rare.revoked.is_empty();
+        let (owner, deadline) = (old_hold.owner.clone(), NewDeadline::of(old_hold));
+        // An order whose payment was revoked is unpaid again, but may have cancelled units.
+        let has_history = is_committed || !order.tagged.rare.revoked.is_empty();
         self.check_new_hold(step, hold)?;
         self.check_hold_limits(merged.len(), None)?;
         let mut claims = self.claims(&merged, Some(old))?;
@@ -120,10 +127,10 @@ impl Inventory {
         }
         self.grant(step, terms, &mut claims, false)?;
         let carried = if has_history { Some(self.with_history(old, &claims)?) } else { None };
-        let has_grown = !is_paid && self.rules().stale_requests_refused && self.adds_units(old, &claims);
+        let has_grown = !is_committed && self.rules().stale_requests_refused && self.adds_units(old, &claims);
         let exemptions = self.plan_exemptions(old);
         let kits = self.kits_to_keep(self.holds.get(old));
-        if is_paid {
+        if is_committed {
             // The order's fulfilled and cancelled units move to the new hold, so the old one must not count them too.
             let open_only = |(row, qty)| HoldLine {
                 row,
@@ -137,19 +144,14 @@ impl Inventory {
         }
         self.end_sold_units(old, false);
         let before =
-            (is_paid && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
+            (is_committed && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
         let (reason, first_record) = (Reason::new(LINES_REPLACED).ok(), step.records.len());
-        self.release_parts(
-            step,
-            Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by },
-            old,
-            None,
-            EndedBy::Replacement,
-        )?;
-        let ask = HoldRequest::for_order(id, hold, None, owner.as_ref());
-        let new = self.make_hold(step, by, &ask, (content, deadline), &claims);
+        let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
+        self.release_parts(step, releasing, old, None, EndedBy::Replacement)?;
+        let hold_request = HoldRequest::for_order(id, hold, None, owner.as_ref());
+        let new = self.make_hold(step, by, &hold_request, (content, deadline), &claims);
         if let Some(mut lines) = carried {
-            if is_paid {
+            if is_committed {
                 self.commit(step, by, new);
             } else {
                 lines = lines.into_iter().filter_map(without_sold_units).collect();
@@ -159,7 +161,7 @@ impl Inventory {
             });
         }
         if self.rules().edits_explained {
-            explain_unchanged_lines(&mut step.records[first_record..]);
+            label_unchanged_lines(&mut step.records[first_record..]);
         }
         self.change_order(ix, |order| {
             order.hold = hold;
@@ -181,7 +183,7 @@ impl Inventory {
         if let Some(before) = before {
             self.record_moves(ix, &before);
         }
-        // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
+        // The order joins the back of the queue on new rows, and on oversold rows of which it takes more. Forced goods are in hand.
         let forced = self.forced_rows(terms);
         let must_queue = |claim: &&Claim| {
             let HoldLine { row, granted, .. } = claim.line();
@@ -191,18 +193,17 @@ impl Inventory {
         };
         let claimed: BTreeSet<RowSlot> =
             set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
-        // A place from an earlier claim on a row does not outlive that claim's units.
+        // Drop any queue position that is left from an earlier, ended claim on a row that is new again.
         let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
         let new_rows: BTreeSet<RowSlot> = set_of(new_rows.map(|claim| claim.line().row));
         self.change_order(ix, |order| {
-            order
-                .extension
-                .iter_mut()
-                .for_each(|it| it.row_places.retain(|known| !new_rows.contains(&known.row)));
+            if let Some(extension) = &mut order.extension {
+                extension.row_places.retain(|known| !new_rows.contains(&known.row));
+            }
         });
         self.queue_order(ix, |row| claimed.contains(&row));
         self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
-        // A store that loses the order must hear of it too.
+        // The event lists the stores of both holds, so that a store which loses the order receives it too.
         if let Some(Record::Order(event)) =
             step.records.last_mut().filter(|_| self.rules().events_list_stores)
         {
@@ -211,15 +212,11 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
-    /// Whether `claims` have more of some item than the hold of an unpaid order, in any stores.
+    /// Whether the new `claims` raise any item's total, summed over all stores, above that in the unpaid order's `old` hold.
     fn adds_units(&self, old: HoldSlot, claims: &[Claim]) -> bool {
         let new = claims.iter().map(Claim::line).map(|line| (line.row, i128::from(line.granted)));
-        let old = self
-            .holds
-            .get(old)
-            .lines
-            .iter()
-            .map(|line| (line.row, -i128::from(line.granted - line.released)));
+        let old_lines = self.holds.get(old).lines.iter();
+        let old = old_lines.map(|line| (line.row, -i128::from(line.granted - line.released)));
         let mut changes = BTreeMap::new();
         for (row, change) in new.chain(old) {
             *changes.entry(self.final_item_of(row)).or_insert(0) += change;
@@ -227,8 +224,9 @@ impl Inventory {
         changes.into_values().any(|change| change > 0)
     }
 
-    /// Records the kits among an order's new lines.
-    pub(super) fn keep_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+    /// Stores the current components of the kits among an order's new lines, so that a later catalog change does not affect the order. It
+    /// also updates the *loose sets*: complete sets of a kit's components that were ordered separately, not as that kit.
+    pub(super) fn record_kits<'a>(&mut self, ix: OrderSlot, items: impl Iterator<Item = (&'a ItemId, u64)>) {
         let items = Vec::from_iter(items);
         let new = self.ordered_kits(items.iter().copied());
         if new.is_empty() {
@@ -249,7 +247,7 @@ impl Inventory {
         self.lower_loose_sets(hold, &named);
     }
 
-    /// Refuses a hold that has units on a row which `is_unavailable`, as if that row were empty.
+    /// Refuses with `InsufficientStock` if hold `ix` reserves units on a row that `is_unavailable`. Such rows are reported as empty.
     pub(super) fn check_rows_of(
         &self,
         ix: HoldSlot,
@@ -261,7 +259,8 @@ impl Inventory {
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 
-    /// Records which of an order's open units have changed stores since it had those `before`.
+    /// Updates the order's totals of units moved out of and into each row, by comparing its open units with those `before` a change. A unit
+    /// counts as moved if one row has lost it and another row of the same item has gained it.
     fn record_moves(&mut self, ix: OrderSlot, before: &Units) {
         let after = self.order_units(ix, |line| line.reserved);
         let lost = before.less(&after);
@@ -288,14 +287,15 @@ impl Inventory {
     }
 }
 
-/// A line without the units that were handed over before payment, which the order's new lines restate.
+/// Removes the units that were handed over before payment from a line, because the order's new lines include them again.
 fn without_sold_units(line: HoldLine) -> Option<HoldLine> {
     let (requested, granted) = (line.requested - line.confirmed, line.granted - line.confirmed);
     (granted > 0).then_some(HoldLine { requested, granted, confirmed: 0, ..line })
 }
 
-/// The request's reason, such as `substitute`, is not true of a row on which `records` reserve as much as they release.
-fn explain_unchanged_lines(records: &mut [Record]) {
+/// Sets the reason [`LINE_UNCHANGED`] on the hold movements of each row on which `records` reserve as much as they release. The request's
+/// own reason, such as `substitute`, would be wrong for a line that was only carried over.
+fn label_unchanged_lines(records: &mut [Record]) {
     let row_of = |movement: &Movement| (movement.store.clone(), movement.item.clone());
     let mut changes = BTreeMap::new();
     for movement in records.iter().filter_map(Record::movement) {

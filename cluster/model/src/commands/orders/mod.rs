@@ -1,4 +1,7 @@
-//! The rules for an order's goods. Each keeps the order and its hold consistent in one step.
+//! The commands that place, change, pick and cancel an order. Each updates the order and its hold together.
+//!
+//! An order's units are *open* while its hold reserves them. A *deferred* order keeps them open after payment, until each is fulfilled
+//! or cancelled. An *immediate* order sells them at payment.
 
 mod basket;
 pub mod cancel;

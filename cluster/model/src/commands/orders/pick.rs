@@ -13,16 +13,16 @@ use crate::{
     ScopeCheck, Seq, StoreId, Target,
 };
 
-/// By row slot, a number of units.
+/// A quantity for each row.
 type Units = BTreeMap<RowSlot, u64>;
 
 pub struct Pick<'a> {
     pub order: OrderId,
     /// The picked units of each row, in total. `None` means all open units.
     pub lines: Option<&'a [Line]>,
-    /// The rows on which nothing is picked any more.
+    /// The rows whose picked quantity is reset to 0.
     pub cleared: &'a [RowKey],
-    /// The picked units that the caller has seen.
+    /// A precondition: the picked quantity that the caller expects on each of these rows.
     pub if_picked: &'a [(RowKey, u64)],
     pub conditions: Conditions,
 }
@@ -64,7 +64,8 @@ impl<'a> Handler<'a> for Pick<'a> {
             lines => lines.map(merge_lines).transpose()?,
         };
         let named = state.open_units(ix, merged.as_deref(), 0)?;
-        let (before, mut picked) = (state.picked(ix), state.picked(ix));
+        let before = state.picked(ix);
+        let mut picked = before.clone();
         for (row, expected) in if_picked {
             let slot = state.row_slot(&row.store, &row.item);
             let picked = slot.and_then(|slot| before.get(&slot).copied()).unwrap_or(0);
@@ -89,7 +90,8 @@ impl<'a> Handler<'a> for Pick<'a> {
 }
 
 impl Inventory {
-    /// Follows a change of an order's open units. Picked units are the first to be `fulfilled`, and the last to be cancelled.
+    /// Adjusts the picks after the order's open units have changed, and emits `Ready` for each store that has become ready. Picked units
+    /// are the first to be `fulfilled` and the last to be cancelled: with 2 of 3 picked, cancelling 1 leaves 2 picked.
     pub(crate) fn update_picks(
         &mut self,
         step: &mut Step,
@@ -114,13 +116,11 @@ impl Inventory {
     }
 
     fn units_by_row(&self, lines: &[Line]) -> Units {
-        lines
-            .iter()
-            .filter_map(|line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get())))
-            .collect()
+        let on_row = |line: &Line| Some((self.row_slot(&line.store, &line.item)?, line.qty.get()));
+        lines.iter().filter_map(on_row).collect()
     }
 
-    /// Stores `picked`, as far as those units are open. Returns the stores that have become ready.
+    /// Saves `picked`, capped at each row's open units. Returns the stores that have become ready, which means fully picked.
     fn store_picks(&mut self, ix: OrderSlot, picked: &Units) -> Vec<StoreId> {
         let (mut picks, mut is_complete) = (Vec::new(), BTreeMap::new());
         for (row, open) in self.holds.get(self.hold_of(ix)).reserved_lines() {
@@ -135,7 +135,7 @@ impl Inventory {
         let mut ready = self.orders.get(ix).progress().ready.clone();
         ready.retain(|(store, _)| is_complete.remove(store) == Some(true));
         let new: Vec<StoreId> =
-            is_complete.into_iter().filter_map(|(store, is)| is.then_some(store)).collect();
+            is_complete.into_iter().filter_map(|(store, complete)| complete.then_some(store)).collect();
         ready.extend(new.iter().map(|store| (store.clone(), self.clock.utc().0)));
         self.change_order(ix, |order| {
             let progress = order.progress_mut();
@@ -144,6 +144,7 @@ impl Inventory {
         new
     }
 
+    /// Emits a `Ready` event for each of `stores`, with the lines that were picked there.
     fn announce_ready(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, stores: Vec<StoreId>) {
         for store in stores {
             let picks = self.orders.get(ix).progress().picks.iter();

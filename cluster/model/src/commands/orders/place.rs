@@ -82,7 +82,7 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
         let Self { id, hold, basket, .. } = self;
         if self.fulfillment.is_some() {
             state.check_hold_limits(0, hold.ttl_ms)?;
-            if let Some(rerouting) = basket.terms.rerouting.filter(|it| state.group(&it.group).is_none()) {
+            if let Some(rerouting) = basket.terms.rerouting.filter(|to| state.group(&to.group).is_none()) {
                 return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
             }
         }
@@ -92,11 +92,9 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
             state.check_expected_basket(*id, self.checks.expected, basket)?;
             state.check_new_hold(step, hold.hold)?;
             let (claims, launches) = state.claim_basket(step, hold, basket)?;
-            let made = (
-                state.content(&OrderedLines(*id, basket)),
-                state.new_deadline(hold, state.config.retention.unpaid_order_ms),
-            );
-            state.make_hold(step, cx.by, hold, made, &claims);
+            let content = state.content(&OrderedLines(*id, basket));
+            let deadline = state.new_deadline(hold, state.config.retention.unpaid_order_ms);
+            state.make_hold(step, cx.by, hold, (content, deadline), &claims);
             (state.clock.last_seq.0, launches)
         };
         let success = state.add_order(step, Attribution { reference: self.reference, ..cx.by }, self, place);
@@ -108,7 +106,7 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
 }
 
 impl PlaceOrder<'_> {
-    /// The order that the cart has become, if the checkout leaves the order's id open.
+    /// Finds the order that the cart has already become, if the checkout uses the id derived from the cart instead of choosing one.
     fn order_of_cart(&self, state: &Inventory, subject: Subject) -> Option<OrderSlot> {
         let cart = self.hold.hold;
         if !self.is_cart || self.id != cart.checkout_order() || !state.rules().checkouts_repeat {
@@ -143,28 +141,28 @@ impl Content for PlaceOrder<'_> {
 }
 
 impl Inventory {
-    /// Makes an open hold the hold of a new order. Its units stay reserved throughout. Returns the sequence number of the
-    /// cart's last change, which is the order's place in the queues for its goods.
+    /// Turns a cart into the hold of a new order, without releasing its units. Returns the order's position in the queues for its goods,
+    /// which is the sequence number of the cart's last change, and the launch allowance to record.
     fn adopt_cart(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         request: &PlaceOrder<'_>,
     ) -> Result<(u64, Option<LaunchPlan>), Refusal> {
-        let PlaceOrder { id, hold: ask, basket: Basket { terms, .. }, checks, .. } = request;
+        let PlaceOrder { id, hold: wanted, basket: Basket { terms, .. }, checks, .. } = request;
         if !self.rules().checkout_keeps_cart {
-            return Ok((self.adopt_cart_as_it_is(step, by, ask, terms)?, None));
+            return Ok((self.adopt_cart_as_it_is(step, by, wanted, terms)?, None));
         }
-        let ix = self.find_cart_to_adopt(step, ask, terms)?;
+        let ix = self.find_cart_to_adopt(step, wanted, terms)?;
         self.check_expected_hold(*id, checks.expected, ix)?;
         if checks.refuses_short {
             self.check_cart_is_supplied(ix, terms)?;
         }
-        let launches = self.plan_checkout(step, ix, ask.owner)?;
+        let launches = self.plan_checkout(step, ix, wanted.owner)?;
         let place = self.holds.get(ix).last_seq;
         let old_deadline = self.holds.get(ix).deadline();
         self.change_hold(ix, |hold| {
-            // On an order, released units mean cancelled ones.
+            // Drop the units that the cart has released, because an order would show them as cancelled.
             let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
             let without_released = |line: HoldLine| HoldLine {
                 requested: line.requested - line.released,
@@ -173,30 +171,32 @@ impl Inventory {
                 ..line
             };
             hold.lines = kept.map(without_released).collect();
-            hold.order = ask.order;
-            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
-            hold.terms.has_default_deadline &= ask.expiry == Expiry::Default;
+            hold.order = wanted.order;
+            hold.owner = wanted.owner.or(hold.owner.as_ref()).cloned();
+            hold.terms.has_default_deadline &= wanted.expiry == Expiry::Default;
         });
-        let deadline = self.checkout_deadline(ix, ask);
-        let is_removed = ask.expiry == Expiry::Never && old_deadline.is_some();
+        let deadline = self.checkout_deadline(ix, wanted);
+        let is_removed = wanted.expiry == Expiry::Never && old_deadline.is_some();
         if is_removed || deadline.at > old_deadline {
             self.set_deadline(step, by, ix, deadline);
         }
         Ok((place, launches))
     }
 
+    /// Finds the cart for a checkout. Refuses one that has ended, is empty, has sold units, or has goods that cannot be sold any more.
     pub(crate) fn find_cart_to_adopt(
         &mut self,
         step: &mut Step,
-        ask: &HoldRequest<'_>,
+        request: &HoldRequest<'_>,
         terms: &Terms<'_>,
     ) -> Result<HoldSlot, Refusal> {
-        let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
+        let found = self.find_and_expire_hold(step, request.hold);
+        let ix = found.ok_or(Refusal::UnknownHold { hold: request.hold })?;
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
         // Units that the cart has already sold would count as having left with the order.
         if self.holds.get(ix).lines.iter().any(|line| line.confirmed > 0) {
-            return Err(Refusal::HoldConfirmed { hold: ask.hold });
+            return Err(Refusal::HoldConfirmed { hold: request.hold });
         }
         if self.holds.get(ix).is_emptied() {
             return Err(Refusal::NoLines);
@@ -211,13 +211,13 @@ impl Inventory {
         Ok(ix)
     }
 
-    /// The deadline that a checkout asks for. The default applies only to a cart that has none.
-    pub(crate) fn checkout_deadline(&self, cart: HoldSlot, ask: &HoldRequest<'_>) -> NewDeadline {
+    /// Returns the deadline that a checkout requests. The default for unpaid orders applies only if the cart has no deadline.
+    pub(crate) fn checkout_deadline(&self, cart: HoldSlot, request: &HoldRequest<'_>) -> NewDeadline {
         let has_deadline = self.holds.get(cart).deadline().is_some();
-        self.new_deadline(ask, if has_deadline { 0 } else { self.config.retention.unpaid_order_ms })
+        self.new_deadline(request, if has_deadline { 0 } else { self.config.retention.unpaid_order_ms })
     }
 
-    /// Creates an order, with this `place` in the queues for its goods.
+    /// Inserts the order for a hold that already exists, and emits `Placed`. `place` is its position in the queues for its goods.
     fn add_order(
         &mut self,
         step: &mut Step,
@@ -226,7 +226,9 @@ impl Inventory {
         place: u64,
     ) -> Success {
         debug_assert!(self.orders.find(request.id).is_none(), "an order id is used once");
-        let (seq, hold, terms) = (self.clock.last_seq.next(), request.hold.hold, request.basket.terms);
+        let seq = self.clock.last_seq.next();
+        let hold = request.hold.hold;
+        let terms = request.basket.terms;
         let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
         let kits = if request.is_cart {
             self.take_cart_kits(hold)

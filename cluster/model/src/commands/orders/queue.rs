@@ -1,4 +1,4 @@
-//! An order's place in the queue for each row's goods.
+//! Each row serves its orders first come, first served. An order's *place* in that queue is the sequence number of its claim.
 
 use std::collections::BTreeMap;
 
@@ -14,20 +14,21 @@ impl Inventory {
             return;
         }
         self.claims.remove(ix);
-        let (order, last) = (self.orders.get(ix), self.clock.last_seq.0);
+        let order = self.orders.get(ix);
+        let last_seq = self.clock.last_seq.0;
         let known = order.extension.iter().flat_map(|extension| &extension.row_places);
         let open: BTreeMap<RowSlot, u64> = map_of(self.holds.get(self.hold_of(ix)).reserved_lines());
         let kept = known.filter(|known| open.contains_key(&known.row) && !is_claimed(known.row)).copied();
         let claimed = open.iter().filter(|(row, _)| is_claimed(**row));
         let mut places: Vec<RowPlace> =
-            kept.chain(claimed.map(|(&row, &own)| self.new_place(row, own, last))).collect();
+            kept.chain(claimed.map(|(&row, &own)| self.new_place(row, own, last_seq))).collect();
         places.sort_unstable_by_key(|known| known.row);
         if order.extension.is_some() || !places.is_empty() {
             self.change_order(ix, |order| order.extension.get_or_insert_default().row_places = places);
         }
     }
 
-    /// The places of a new order on those rows of its `hold` on which holds without an order are ahead of it.
+    /// Returns a new order's places on the rows where it waits behind carts or other holds without an order. Other rows need no entry.
     pub(super) fn waiting_places(&self, hold: HoldId, place: u64) -> Vec<RowPlace> {
         let lines = self.holds.find(hold).into_iter().flat_map(|ix| self.holds.get(ix).reserved_lines());
         let places = lines.map(|(row, own)| self.new_place(row, own, place));
@@ -36,7 +37,8 @@ impl Inventory {
         places
     }
 
-    /// The place of a claim of `own` units that is reserved and not indexed yet.
+    /// Builds the place of a claim of `own` units. On a row that lacks stock, it records the units of orderless holds that are ahead. The
+    /// claim is not indexed yet, so `held_without_order` includes its own units, which are subtracted.
     fn new_place(&self, row: RowSlot, own: u64, place: u64) -> RowPlace {
         let waits = self.rows.get(row).available < 0;
         RowPlace {

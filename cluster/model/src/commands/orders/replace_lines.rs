@@ -1,5 +1,4 @@
-//! Replaces an order's lines. Before payment anything may change. After the payment of a deferred order, its open units may only
-//! move to other stores.
+//! Replaces an order's lines. Before payment anything may change. Afterwards, a deferred order's open units may only change stores.
 
 use super::basket::{NewLines, compare_totals};
 use crate::commands::holds::allowance::Excess;
@@ -54,13 +53,13 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
         let is_same = |known| state.has_content(known, &NewLines(order.id, &self.basket));
         let recorded =
             order.replacements().iter().find(|known| known.hold == self.hold && is_same(known.content));
-        // The order may also have had these lines under this hold id. Before replacements were recorded, its current lines count too.
+        // A hold of this order with the same id and lines also proves a retry. Without recorded replacements, so do its current lines.
         let by_lines = !state.rules().replacements_recorded && order.status == OrderStatus::Placed;
         let slots = state.holds.find(self.hold).into_iter().chain(by_lines.then(|| state.hold_of(ix)));
-        let made = slots
+        let same_hold = slots
             .map(|slot| state.holds.get(slot))
             .find(|known| known.order == Some(order.id) && is_same(known.content));
-        let seq = recorded.map(|known| known.seq).or(made.map(|known| Seq(known.made_seq).next()));
+        let seq = recorded.map(|known| known.seq).or(same_hold.map(|known| Seq(known.made_seq).next()));
         Ok(seq.map(|seq| Success::unchanged(ix, seq)))
     }
 
@@ -74,21 +73,16 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
             state.check_totals(ix, basket.items())?;
             None
         } else {
-            state.plan_launches(
-                step,
-                (Some(state.hold_of(ix)), None),
-                basket.lines(),
-                &basket.terms,
-                Excess::Refuse,
-            )?
+            let replaced = (Some(state.hold_of(ix)), None);
+            state.plan_launches(step, replaced, basket.lines(), &basket.terms, Excess::Refuse)?
         };
         let bound = state.bind(basket, Some(state.hold_of(ix)), false)?;
         let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
         let success = state.replace_and_record(step, cx.by, ix, request, lines, &basket.terms)?;
         state.count_units(state.hold_of(ix), launches);
-        // The same units can be more kits.
+        // Even if the units are unchanged, the request may name more of them as kits.
         if success.repeats.is_none() || state.rules().recalls_by_unit {
-            state.keep_kits(ix, basket.items());
+            state.record_kits(ix, basket.items());
         }
         let is_change = state.end_rerouting_unless_covering(ix, basket.sourced)
             && state.rules().ending_rerouting_is_change;
@@ -97,7 +91,7 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
             state.emit_order_event(step, cx.by, ix, OrderEventKind::LinesReplaced, None);
             let seq = state.clock.last_seq;
             state.change_order(ix, |order| {
-                if let Some(last) = order.extension.as_mut().and_then(|it| it.replacements.last_mut()) {
+                if let Some(last) = order.extension.as_mut().and_then(|ext| ext.replacements.last_mut()) {
                     last.seq = seq;
                 }
             });

@@ -55,7 +55,7 @@ impl<'a> Handler<'a> for Reroute<'a> {
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
         let Some(lines) = state.rerouted_lines(order, state.holds.get(state.hold_of(ix))) else {
-            // A success would say that the order needs no move.
+            // Nothing can move. Refuse if units are left in a closed store, because a success would say that the order needs no move.
             state.check_rows_of(state.hold_of(ix), |row| {
                 state.state_of_row(row) == crate::TradingState::Closed
             })?;

@@ -1,4 +1,4 @@
-//! Takes back units that have left with an order, whether at payment or in a fulfillment.
+//! Books the return of units that have left with an order, whether at payment or in a fulfillment.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +11,14 @@ use crate::commands::{
 use crate::tables::{OrderSlot, RowSlot, signed};
 use crate::{
     Cause, FactCause, HoldId, Inventory, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail,
-    OrderEventKind, OrderId, OrderPart, OrderStatus, Quantity, Reason, ReceiptKind, Refusal, Return,
-    ReturnRequest, StoreId,
+    OrderEventKind, OrderPart, OrderStatus, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
+    StoreId,
 };
 
-/// The reason of the block for a return that states none.
+/// The default reason on the block that keeps returned units off sale.
 const RETURNED_UNSELLABLE: &str = "returned unsellable";
 
-/// Adds `paired` to the `units` on each row, which keep their order.
+/// Adds the `paired` quantities to `units`, row by row. Rows that `units` lacks are appended.
 fn with_paired(mut units: Vec<(RowSlot, u64)>, paired: &[(RowSlot, u64)]) -> Vec<(RowSlot, u64)> {
     let mut paired = map_of(paired.iter().copied());
     units.iter_mut().for_each(|(row, qty)| *qty += paired.remove(row).unwrap_or(0));
@@ -27,7 +27,8 @@ fn with_paired(mut units: Vec<(RowSlot, u64)>, paired: &[(RowSlot, u64)]) -> Vec
 }
 
 impl Inventory {
-    /// Books `lines`. The rest of the request is `paired`: it is back on those rows already, and is only blocked.
+    /// Records a return on an order: books `lines` as received, and blocks the goods if the request names a block. `paired` has the
+    /// request's other units, which another reporter has already booked, so they are only blocked.
     pub(crate) fn take_back(
         &mut self,
         step: &mut Step,
@@ -40,8 +41,9 @@ impl Inventory {
             self.check_return_has_rows(ix, lines, returned.request.to.as_ref())?;
         }
         let ReturnRequest { id, to, block, .. } = returned.request;
-        let (order, content, part) =
-            (self.orders.get(ix).id, self.content(&returned), OrderPart::Return(id.clone()));
+        let order = self.orders.get(ix).id;
+        let content = self.content(&returned);
+        let part = OrderPart::Return(id.clone());
         let is_all_paired = lines.is_empty() && !paired.is_empty();
         let merged = if is_all_paired { Default::default() } else { merge_lines(lines)? };
         self.check_returnable(ix, &merged)?;
@@ -53,7 +55,7 @@ impl Inventory {
         let arriving = if is_all_paired { Default::default() } else { merge_lines(&arriving)? };
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
-        // A store without a row for the item gets one.
+        // Only existing rows need checks. A missing row is created below.
         let stocked: Vec<_> = arriving.iter().filter(has_row).copied().collect();
         for (row, qty) in with_paired(self.units_on_rows(&stocked)?, paired) {
             self.check_bookable(row, MovementKind::Received, signed(qty))?;
@@ -66,47 +68,45 @@ impl Inventory {
         }
 
         let on_row = |merged: &MergedLine<'_>| {
-            (
-                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item })
-                    .slot(),
-                merged.qty,
-            )
+            let name = RowName { store: &merged.line.store, item: &merged.line.item };
+            (self.row_or_create(step, by, name).slot(), merged.qty)
         };
         let units: Vec<(RowSlot, u64)> = arriving.iter().map(on_row).collect();
-        self.book_return(step, by, order, &units);
+        for &(row, qty) in &units {
+            let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
+            let row = self.kept_row(step, by, row);
+            self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
+            step.annotate(|detail| detail.returned_from = Some(order));
+        }
         if let Some(block) = *block {
             let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
-            self.make_block(
-                step,
-                by,
-                (block, content),
-                &with_paired(units, paired),
-                by.reason.unwrap_or(&default),
-            );
+            let units = with_paired(units, paired);
+            self.make_block(step, by, (block, content), &units, by.reason.unwrap_or(&default));
         }
         let as_line = |merged: &MergedLine<'_>| Line {
             qty: Quantity::new(merged.qty).expect("merging checks the sum"),
             ..merged.line.clone()
         };
         let lines: Vec<Line> = merged.iter().map(as_line).collect();
-        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        let seq = self.clock.last_seq.next();
+        let now = self.clock.now;
         let record =
             Return { id: id.clone(), lines: lines.clone(), to: to.clone(), block: *block, seq, content };
         self.change_order(ix, |order| {
             order.detail.get_or_insert_default().returns.push(record);
-            order.ended_at = order.ended_at.map(|_| now);
+            order.renew_retention(now);
         });
         self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
         Ok(Success::applied(ix))
     }
 
-    /// Returned `lines` on the rows that they come back to.
+    /// Maps returned `lines` to the rows that receive them: kits become their components, and `to`, if given, replaces the store.
     pub(crate) fn arriving_lines(&self, lines: &[Line], to: Option<&StoreId>) -> Result<Vec<Line>, Refusal> {
         let arriving = |line: &Line| Line { store: to.unwrap_or(&line.store).clone(), ..line.clone() };
         self.without_kits(lines.iter().map(arriving).collect())
     }
 
-    /// For each row of order `ix`, the units that have left it with the order and not come back.
+    /// Returns, for each row of order `ix`, the units that have left with the order and have not been returned yet.
     pub(crate) fn returnable(&self, ix: OrderSlot) -> Vec<(RowSlot, u64)> {
         let mut returned: BTreeMap<Option<RowSlot>, u64> = BTreeMap::new();
         for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
@@ -125,7 +125,7 @@ impl Inventory {
             *back = back.saturating_sub(left);
         }
         if self.rules().filed_reports {
-            // Units that came back before their hand-over was voided count against whichever store has handed them over since.
+            // A return whose hand-over was voided exceeds what has left its row. Deduct the excess from other rows of the same item.
             let item_of = |row: RowSlot| self.final_id(self.items.text(self.rows.get(row).item));
             let mut early = Units::default();
             for (row, qty) in returned.into_iter().filter_map(|(row, qty)| Some((row?, qty))) {
@@ -138,7 +138,7 @@ impl Inventory {
         returnable
     }
 
-    /// Blocks returned goods that are back on their rows already.
+    /// Blocks returned goods that are already booked, skipping missing or overflowing rows. `block` is the block's id and content hash.
     pub(crate) fn block_returned(
         &mut self,
         step: &mut Step,
@@ -171,21 +171,6 @@ impl Inventory {
             Err(Refusal::OrderHistoryFull)
         } else {
             Ok(())
-        }
-    }
-
-    fn book_return(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        order: OrderId,
-        units: &[(RowSlot, u64)],
-    ) {
-        for &(row, qty) in units {
-            let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
-            let row = self.kept_row(step, by, row);
-            self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
-            step.annotate(|detail| detail.returned_from = Some(order));
         }
     }
 }

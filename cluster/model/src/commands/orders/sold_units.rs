@@ -1,7 +1,7 @@
 //! Goods that are handed over for an order which awaits payment, such as one that the buyer pays at the till.
 //!
-//! They are booked as a plain sale, and the order stops reserving them: its line shows them as confirmed. A payment reserves them again
-//! for a moment, and the order then takes the sale over. Without one, the order ends as any unpaid order does.
+//! The hand-over is booked as a plain sale. The order stops reserving these *sold units*, and its line shows them as confirmed. A payment
+//! briefly reserves them again, so that the order can take the sale over. Without a payment, the order ends like any unpaid order.
 
 use crate::commands::booking::units::Units;
 use crate::commands::{Attribution, Step};
@@ -9,7 +9,7 @@ use crate::tables::{OrderSlot, signed};
 use crate::{HoldKind, Inventory, MovementKind, OrderStatus, Reason, Refusal};
 
 impl Inventory {
-    /// Lets an unpaid order reserve all of its units except those that were `sold`.
+    /// Makes an unpaid order reserve all of its units except the `sold` ones: a line of 3 reserves 2 if 1 is sold, and 3 if none is.
     pub(crate) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
         if self.orders.get(ix).status != OrderStatus::Placed {
             return;
@@ -31,11 +31,11 @@ impl Inventory {
             if grows && self.check_blockable(line.row, reserved - line.reserved).is_err() {
                 continue;
             }
-            // A reservation always states the whole line.
+            // A `Reserved` movement states the whole line, so a line grows by being released and reserved again.
             let released = if grows { line.reserved } else { line.reserved - reserved };
             if released > 0 {
-                let what = (MovementKind::Released, cause.clone(), HoldKind::Reservation);
-                self.unreserve(step, by, line.row, released, what);
+                let release = (MovementKind::Released, cause.clone(), HoldKind::Reservation);
+                self.unreserve(step, by, line.row, released, release);
             }
             if grows {
                 let row = self.kept_row(step, by, line.row);
@@ -55,13 +55,14 @@ impl Inventory {
         }
     }
 
+    /// Whether the order awaits payment although some of its units have been handed over.
     pub(crate) fn has_sold_units(&self, ix: OrderSlot) -> bool {
         let order = self.orders.get(ix);
         order.status == OrderStatus::Placed
             && self.holds.get(self.hold_of(ix)).lines.iter().any(|line| line.confirmed > 0)
     }
 
-    /// Reserves all units of an unpaid order that is about to be paid or committed.
+    /// Reserves the handed-over units of an unpaid order again, so that the payment or commit that follows covers all of its units.
     pub(crate) fn reserve_sold_units(&mut self, step: &mut Step, ix: OrderSlot) -> Result<(), Refusal> {
         if self.has_sold_units(ix) {
             for line in self.holds.get(self.hold_of(ix)).lines.iter() {

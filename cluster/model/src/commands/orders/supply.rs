@@ -26,12 +26,13 @@ impl Inventory {
         }
         let handed_over = self.handed_over(terms.order.map(|(order, _)| order), terms.reference);
         let shortages = self.shortages(cart, self.unpaid_units(cart).into_iter(), &handed_over);
-        let is_supplied =
-            terms.rerouting.is_some_and(|it| self.plan_supply(cart, it, &shortages, handed_over).is_some());
+        let is_supplied = terms
+            .rerouting
+            .is_some_and(|rerouting| self.plan_supply(cart, rerouting, &shortages, handed_over).is_some());
         if is_supplied { Ok(()) } else { self.refuse_shortages(&shortages) }
     }
 
-    /// Moves the short lines of an order that awaits payment within its group, or refuses them and changes nothing.
+    /// Moves the short lines of an unpaid order to other stores of its rerouting group. If that is impossible, refuses and changes nothing.
     #[inline]
     pub(crate) fn supply_short_lines(
         &mut self,
@@ -52,7 +53,7 @@ impl Inventory {
         }
     }
 
-    /// Reserves the goods of an expired order again, with those that its stores no longer have from its group. Returns whether it could.
+    /// Reserves an expired order's goods again, taking those that its stores lack from its rerouting group. Returns whether it did.
     pub(crate) fn reacquire_from_group(
         &mut self,
         step: &mut Step,
@@ -72,7 +73,7 @@ impl Inventory {
         self.supply_from_group(step, by, ix, &shortages)
     }
 
-    /// Gives an unpaid order a new hold in which nothing is short. Returns whether it has.
+    /// Gives an unpaid order a new hold in which other stores of its rerouting group cover `shortages`. Returns whether it did.
     fn supply_from_group(
         &mut self,
         step: &mut Step,
@@ -87,22 +88,20 @@ impl Inventory {
         let Some(lines) = self.plan_supply(self.hold_of(ix), &rerouting, shortages, handed_over) else {
             return false;
         };
-        // The request names no new hold, and a caller may have chosen any id.
+        // The request has no id for the new hold, so derive one. Callers choose ids freely, so skip those that are taken.
         let derived = |attempt: u64| {
             let hash = xxh3_128(&codec::encode(&(id, old, attempt)));
             HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid())
         };
-        let hold = (0..)
-            .map(derived)
-            .find(|&hold| self.holds.find(hold).is_none())
-            .expect("the attempts do not end");
+        let mut ids = (0..).map(derived);
+        let hold = ids.find(|&hold| self.holds.find(hold).is_none()).expect("the attempts do not end");
         let metadata = Metadata::default();
         let terms = Terms::of_order(id, &metadata);
         self.reserve_sold_units(step, ix).is_ok()
             && self.move_lines(step, by, ix, hold, lines, &terms).is_ok()
     }
 
-    /// The units of a hold once other stores have taken over its `shortages`. `None` if they cannot, or if there are none.
+    /// Plans the units of hold `ix` on each row once its group covers all `shortages`. `None` if it cannot, or if there are none.
     fn plan_supply(
         &mut self,
         ix: HoldSlot,
@@ -110,8 +109,9 @@ impl Inventory {
         shortages: &[Shortage],
         handed_over: Units,
     ) -> Option<Units> {
-        let (hold, wanted) = (self.holds.get(ix), self.unpaid_units(ix));
-        // The components of a stopped kit are still on sale.
+        let hold = self.holds.get(ix);
+        let wanted = self.unpaid_units(ix);
+        // Sourcing would not notice a kit's stop-sale, because its components are still on sale.
         let is_stopped = self.stopped_rows(hold).keys().any(|row| wanted.contains_key(row));
         let stores = self.group(&rerouting.group)?.len();
         if shortages.is_empty()
@@ -131,7 +131,7 @@ impl Inventory {
             .then_some(after)
     }
 
-    /// The units that overdue holds reserve on the rows to which the `missing` lines could move. They count as free.
+    /// Returns the units that overdue holds reserve on the rows to which `missing` lines could move. They count as available.
     fn overdue_in_group(
         &mut self,
         ix: HoldSlot,
@@ -158,6 +158,7 @@ impl Inventory {
         lines.filter(|&(_, qty)| qty > 0).collect()
     }
 
+    /// Sums, by row, the goods that have been handed over for this order id or reference but are not booked on the order yet.
     pub(crate) fn handed_over(&self, order: Option<OrderId>, reference: Option<&Reference>) -> Units {
         let mut units = Units::new();
         for (row, qty) in self.uncovered_hand_overs(order, reference) {
