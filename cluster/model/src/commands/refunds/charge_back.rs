@@ -48,7 +48,8 @@ impl<'a> Handler<'a> for ChargeBack<'a> {
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let ix = cx.order(self.order)?;
         let id = self.payment;
-        let (order, now) = (state.orders.get(ix), state.clock.now);
+        let order = state.orders.get(ix);
+        let now = state.clock.now;
         let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
         let payment = order.payment(id).ok_or_else(unknown)?.payment.clone();
         if payment.state == PaymentState::Failed {
@@ -57,7 +58,7 @@ impl<'a> Handler<'a> for ChargeBack<'a> {
         debug_assert!(!order.progress().charged_back.contains(id), "a payment is charged back once");
         state.change_order(ix, |order| {
             order.progress_mut().charged_back.push(id.clone());
-            order.ended_at = order.ended_at.map(|_| now);
+            order.renew_retention(now);
         });
         state.emit_order_event(step, cx.by, ix, OrderEventKind::ChargedBack, Some(&payment));
         state.withdraw_refunds(step, cx.by, ix, id);
@@ -66,7 +67,7 @@ impl<'a> Handler<'a> for ChargeBack<'a> {
 }
 
 impl Inventory {
-    /// Withdraws the refunds that are due from a payment which has been charged back.
+    /// Withdraws a charged-back payment's unpaid refunds, so that the buyer is not paid twice. Raises a notice if one is already paid.
     pub(crate) fn withdraw_refunds(
         &mut self,
         step: &mut Step,
@@ -87,11 +88,12 @@ impl Inventory {
         let (due, paid): (Vec<_>, Vec<_>) =
             order.refunds().iter().filter(|refund| refund.payment == *id).cloned().partition(Refund::is_due);
         let is_due = payment.state == PaymentState::RefundDue;
-        // The feed has been told of a held refund's withdrawal already.
-        let is_announced =
-            |it: &&Refund| !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(it.id.clone()));
+        // The feed already shows a held or uncaptured refund as withdrawn, so it needs no second event.
+        let is_announced = |refund: &&Refund| {
+            !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(refund.id.clone()))
+        };
         let is_unpriced =
-            |it: &Refund| order.hold_of_refund(it) == Some(RefundHold::Held(HoldCause::AmountNeeded));
+            |refund: &Refund| order.hold_of_refund(refund) == Some(RefundHold::Held(HoldCause::AmountNeeded));
         if self.rules().refunds_follow_provider && due.iter().any(is_unpriced) {
             self.notify_of_cap(step, ix);
         }
@@ -102,22 +104,22 @@ impl Inventory {
         for refund in announced {
             self.emit_refund_event(step, by, ix, OrderEventKind::RefundWithdrawn, refund.clone());
         }
-        // This follows the events, each of which would otherwise hash the whole list.
+        // Extend the list after emitting the events, because each event hashes the whole order.
         self.change_order(ix, |order| {
             order.tagged.withdrawn.extend(due.into_iter().map(|refund| Owed::Refund(refund.id)));
             order.tagged.withdrawn.extend(is_due.then(|| Owed::Payment(id.clone())));
             order.tagged.rests_owed.retain(|owed| owed != id);
         });
         if payment.state == PaymentState::Refunded
-            || paid.iter().any(|refund| refund.amount.is_none_or(|it| it.minor_units() > 0))
+            || paid.iter().any(|refund| refund.amount.is_none_or(|amount| amount.minor_units() > 0))
         {
             self.notify_of_double_refund(step, ix);
         }
     }
 
-    /// Follows the payment of a refund, which may have been on its way when it was withdrawn or held.
-    pub(super) fn note_if_withdrawn(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
-        self.note_if_held(step, ix, paid);
+    /// If a refund that was just `paid` had been held or withdrawn while in flight, clears that state and raises the matching notice.
+    pub(super) fn reconcile_payout(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
+        self.reconcile_held_payout(step, ix, paid);
         if self.orders.get(ix).tagged.withdrawn.contains(paid) {
             self.change_order(ix, |order| order.tagged.withdrawn.retain(|owed| owed != paid));
             self.notify_of_double_refund(step, ix);
@@ -130,7 +132,7 @@ impl Inventory {
     }
 }
 
-/// Those of the `named` payments that the order does not know to be charged back.
+/// Returns the `named` payments that are not yet charged back or revoked. Refuses one that is unknown or was not accepted.
 pub fn new_chargebacks(order: &Order, named: &[PaymentId]) -> Result<Vec<PaymentId>, Refusal> {
     let mut new = Vec::new();
     for payment in named {

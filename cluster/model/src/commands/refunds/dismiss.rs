@@ -1,4 +1,4 @@
-//! Decides that a refund which is held or due is not owed.
+//! Dismisses a held or due refund: a person has decided that it is not owed.
 
 use super::held::check_undecided;
 use super::sharing::{is_given_back, requested_refund};
@@ -46,10 +46,11 @@ impl<'a> Handler<'a> for DismissRefund<'a> {
         if !(is_due && state.rules().refunds_follow_provider) {
             check_undecided(order, owed)?;
         }
-        // The end of the order gave back only what this refund had left.
+        // A later cancellation of the order has deducted this refund from its own, so the buyer may still be owed the amount.
         let earlier = requested_refund(order, owed)
-            .filter(|it| is_due && order.is_undone() && it.seq.0 < order.status_seq);
-        let freed = earlier.map(|it| (it.payment.clone(), it.amount, is_given_back(order, &it.payment)));
+            .filter(|refund| is_due && order.is_undone() && refund.seq.0 < order.status_seq);
+        let freed = earlier
+            .map(|refund| (refund.payment.clone(), refund.amount, is_given_back(order, &refund.payment)));
         let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
         state.set_hold(ix, owed, Some(RefundHold::Dismissed));
         if state.rules().refunds_explained {

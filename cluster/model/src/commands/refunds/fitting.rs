@@ -1,7 +1,7 @@
 //! Keeps the refunds of a payment within what it brought, when that turns out to be less, or when the provider has paid some of it back.
 //!
-//! A provider refuses a refund that exceeds the rest of its payment, and would refuse it for ever. So what has been paid stands, and the
-//! due refunds shrink.
+//! A provider always rejects a refund that exceeds what is left of its payment. Paid refunds therefore stand, and unpaid ones shrink. For
+//! example, if staff refund 10 of a payment of 50 at the provider, a due refund of 50 shrinks to 40.
 
 use super::sharing::{PaymentShare, share_out, total_in};
 use crate::commands::{Attribution, Step};
@@ -9,7 +9,8 @@ use crate::tables::orders::held::RefundHold;
 use crate::tables::{Order, OrderSlot};
 use crate::{Amount, Inventory, OrderEventKind, Owed, Payment, PaymentId, PaymentState, RefundId, Refusal};
 
-/// Takes an amount that the provider has paid back from the order's payments, or from the `only` one, whatever is due from them.
+/// Splits an `amount` that the provider has already refunded among the order's payments, or takes it from the `only` one. Unlike
+/// `share_amount`, it ignores unpaid refunds, which the caller then shrinks to fit.
 pub(super) fn share_paid(
     order: &Order,
     amount: Amount,
@@ -21,26 +22,28 @@ pub(super) fn share_paid(
         PaymentState::Failed => false,
     };
     let payments = order.payments.iter().rev().map(|known| &known.payment).filter(has_money);
-    let mut payments = Vec::from_iter(payments.filter(|it| only.is_none_or(|only| *only == it.id)));
-    payments
-        .sort_by_key(|it| (it.state != PaymentState::Accepted, order.progress().deposits.contains(&it.id)));
+    let mut payments = Vec::from_iter(payments.filter(|payment| only.is_none_or(|only| *only == payment.id)));
+    payments.sort_by_key(|payment| {
+        (payment.state != PaymentState::Accepted, order.progress().deposits.contains(&payment.id))
+    });
     if let [Payment { id, amount: None, .. }] = payments[..] {
         return Ok(vec![(id.clone(), Some(amount))]);
     }
-    let rests = Vec::from_iter(payments.into_iter().map(|it| (it.id.clone(), order.unrefunded(it))));
+    let rests =
+        Vec::from_iter(payments.into_iter().map(|payment| (payment.id.clone(), order.unrefunded(payment))));
     let currency = rests.iter().find_map(|(_, rest)| *rest).unwrap_or(amount).currency();
     share_out(amount, &rests)
         .ok_or_else(|| Refusal::RefundExceedsPayment { remaining: total_in(&rests, currency) })
 }
 
 impl Order {
-    /// A payment's unpaid refunds that take money from it, oldest first: those with an amount, and those without.
+    /// Returns the unpaid refunds that draw on a payment, oldest first, in two lists: those with an amount, and those without.
     pub(crate) fn shrinkable_refunds(&self, payment: &PaymentId) -> (Vec<(RefundId, Amount)>, Vec<RefundId>) {
-        let unpaid = || self.standing_refunds().filter(|it| it.payment == *payment && it.is_due());
-        (
-            unpaid().filter_map(|it| Some((it.id.clone(), it.amount?))).collect(),
-            unpaid().filter(|it| it.amount.is_none()).map(|it| it.id.clone()).collect(),
-        )
+        let unpaid =
+            || self.standing_refunds().filter(|refund| refund.payment == *payment && refund.is_due());
+        let priced = unpaid().filter_map(|refund| Some((refund.id.clone(), refund.amount?)));
+        let unpriced = unpaid().filter(|refund| refund.amount.is_none()).map(|refund| refund.id.clone());
+        (priced.collect(), unpriced.collect())
     }
 }
 
@@ -61,13 +64,13 @@ impl Inventory {
         priced.reverse();
         let excess = owed.saturating_sub(rest.minor_units());
         self.shrink_refunds(step, by, ix, priced, excess);
-        // What the provider has paid back may or may not have been meant for those refunds.
+        // The provider's payout may not have been meant for the shrunk refunds. If money is left, a person must check what is owed.
         if excess > 0 && self.orders.get(ix).accounts().iter().any(|account| !account.is_empty()) {
             self.notify_of_shortfall(step, ix);
         }
     }
 
-    /// Takes `excess` minor units off `refunds` in turn, and returns those that are left.
+    /// Deducts `excess` minor units from `refunds`, in the given order. Returns the part of `excess` that they could not absorb.
     pub(crate) fn shrink_refunds(
         &mut self,
         step: &mut Step,
@@ -86,7 +89,7 @@ impl Inventory {
         excess
     }
 
-    /// Lowers an unpaid refund to `amount`. With 0, it counts as paid.
+    /// Lowers an unpaid refund to `amount`, which the feed shows as a withdrawal and a new due refund. A refund of 0 counts as paid.
     pub(crate) fn shrink_refund(
         &mut self,
         step: &mut Step,
@@ -95,9 +98,10 @@ impl Inventory {
         id: &RefundId,
         amount: Amount,
     ) {
-        let (owed, order) = (Owed::Refund(id.clone()), self.orders.get(ix));
+        let owed = Owed::Refund(id.clone());
+        let order = self.orders.get(ix);
         let was_payable = order.is_payable(&owed);
-        // A refund that awaits its capture has never been sent.
+        // The provider would answer the old key with its old response. A refund that awaits its capture has never been sent.
         if !order.awaits_capture(&owed) {
             self.renew_refund_key(ix, &owed, Some(amount), false);
         }
@@ -124,8 +128,8 @@ impl Inventory {
         }
     }
 
-    /// Prepares a payment that is due as a whole for the record that the provider has `paid` some of it back. The payment counts as
-    /// refunded, and a refund of its own has the rest.
+    /// Splits a payment that is due as a whole, because the provider has already `paid` part of it back. The payment is marked as refunded,
+    /// and the rest becomes a separate refund. The caller then records the paid part.
     pub(super) fn split_due_payment(
         &mut self,
         step: &mut Step,
@@ -134,7 +138,8 @@ impl Inventory {
         payment: &PaymentId,
         paid: Amount,
     ) {
-        let (owed, order) = (Owed::Payment(payment.clone()), self.orders.get(ix));
+        let owed = Owed::Payment(payment.clone());
+        let order = self.orders.get(ix);
         if !order.is_unpaid(&owed) {
             return;
         }
@@ -145,11 +150,11 @@ impl Inventory {
         if order.is_payable(&owed) {
             self.announce_withdrawn(step, by, ix, &owed);
         }
-        // The provider cannot have paid the whole amount besides, and cannot void what it has refunded.
+        // The attempt to refund the whole payment must have failed: the provider neither exceeds a payment nor voids a refunded one.
         let has_failed = rest.is_some() || self.orders.get(ix).is_uncaptured(payment);
         self.renew_refund_key(ix, &owed, rest, has_failed);
         self.change_order(ix, |order| {
-            order.payment_mut(payment).into_iter().for_each(|it| it.state = PaymentState::Refunded);
+            order.payment_mut(payment).into_iter().for_each(|known| known.state = PaymentState::Refunded);
             order.set_hold(&owed, None);
             order.tagged.withdrawn.retain(|known| *known != owed);
         });

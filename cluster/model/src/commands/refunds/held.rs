@@ -1,6 +1,6 @@
 //! Holds the refunds that a person must decide: those for goods which have left, and those that need an amount.
 //!
-//! Released programs pay whatever is due, and know no held state. They see a hold as a withdrawal, and a release as a new refund.
+//! Released clients know no held state, so the feed shows a hold as a withdrawal, and a release as a new due refund.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
 pub const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);
 const PAID_NOTICE: &str = "held_refund_paid";
 
-/// Refuses a decision on a refund that does not wait for one. A dismissal may have been a mistake.
+/// Refuses to release or dismiss a refund unless it is held or dismissed, and not withdrawn. A dismissal may be reconsidered.
 pub fn check_undecided(order: &Order, owed: &Owed) -> Result<(), Refusal> {
     let is_undecided = matches!(order.hold_of(owed), Some(RefundHold::Held(_) | RefundHold::Dismissed));
     match owed {
@@ -33,7 +33,8 @@ pub fn check_undecided(order: &Order, owed: &Owed) -> Result<(), Refusal> {
 }
 
 impl Inventory {
-    /// The refunds, paid or not, for goods that have left. An item that the order never had may be a substitute for any.
+    /// Returns the refunds, paid or not, for goods that were handed over without being booked on the order, as when a hand-over is reported
+    /// after the cancellation. A handed-over item that the order never had may be a substitute for any line.
     fn refunds_for_left_goods(&self, ix: OrderSlot) -> Vec<Owed> {
         let order = self.orders.get(ix);
         let rows = self.uncovered_hand_overs(self.rules().held_refunds.then_some(order.id), None);
@@ -45,52 +46,43 @@ impl Inventory {
         if left.is_empty() {
             return Vec::new();
         }
-        let substitutes = order
-            .tagged
-            .rare
-            .late_substitutes
-            .iter()
-            .filter(|(packed, _)| left.contains(self.final_id(packed)));
+        let substitutes = order.tagged.rare.late_substitutes.iter();
+        let substitutes = substitutes.filter(|(packed, _)| left.contains(self.final_id(packed)));
         let left = set_of(substitutes.map(|(_, paid)| self.final_id(paid)).chain(left.iter().copied()));
         let has_substitute = !left.is_subset(&self.items_of_order(ix));
         let has_left = |lines: &[Line]| {
             lines.iter().any(|line| has_substitute || left.contains(self.final_id(&line.item)))
         };
-        // The refunds of one request share its content hash, and the rest of a payment has the hash of its id.
-        let cancellations =
-            order.refunds().iter().filter(|it| has_left(&it.lines) || has_left(order.paid_for(it)));
-        let edits = order.progress().edits.iter().filter(|it| has_left(&it.removed)).map(|it| it.content);
+        // Select by content hash. The refunds of one request share it, and the refund of a payment's rest has the hash of the payment id.
+        let is_for_left_goods =
+            |refund: &&Refund| has_left(&refund.lines) || has_left(order.paid_for(refund));
+        let cancellations = order.refunds().iter().filter(is_for_left_goods);
+        let edits =
+            order.progress().edits.iter().filter(|edit| has_left(&edit.removed)).map(|edit| edit.content);
         let rests =
             order.payments.iter().filter(|_| order.is_undone()).map(|known| content_hash(&known.payment.id));
-        let requests = set_of(cancellations.map(|it| it.content).chain(edits).chain(rests));
-        let is_money = |amount: Option<Amount>| amount.is_none_or(|it| it.minor_units() > 0);
-        let refunds =
-            order.refunds().iter().filter(|it| requests.contains(&it.content) && is_money(it.amount));
+        let requests = set_of(cancellations.map(|refund| refund.content).chain(edits).chain(rests));
+        let may_be_nonzero = |amount: Option<Amount>| amount.is_none_or(|amount| amount.minor_units() > 0);
+        let refunds = order.refunds().iter().filter(|refund| requests.contains(&refund.content));
+        let refunds = refunds.filter(|refund| may_be_nonzero(refund.amount));
         // A second payment of a paid order is owed whatever has happened to the goods.
-        let payments = order.payments.iter().map(|known| &known.payment).filter(|it| {
-            matches!(it.state, PaymentState::RefundDue | PaymentState::Refunded)
-                && (!order.is_paid() || order.progress().deposits.contains(&it.id))
-                && is_money(it.amount)
+        let payments = order.payments.iter().map(|known| &known.payment).filter(|payment| {
+            matches!(payment.state, PaymentState::RefundDue | PaymentState::Refunded)
+                && (!order.is_paid() || order.progress().deposits.contains(&payment.id))
+                && may_be_nonzero(payment.amount)
         });
-        refunds
-            .map(|it| Owed::Refund(it.id.clone()))
-            .chain(payments.map(|it| Owed::Payment(it.id.clone())))
-            .collect()
+        let refunds = refunds.map(|refund| Owed::Refund(refund.id.clone()));
+        refunds.chain(payments.map(|payment| Owed::Payment(payment.id.clone()))).collect()
     }
 
-    /// Holds the due refunds whose goods have left, and makes those due again whose hand-over no longer stands.
+    /// Holds the due refunds whose goods have been handed over, and makes held ones due again if that hand-over has been voided.
     pub(crate) fn review_held_refunds(&mut self, step: &mut Step, ix: OrderSlot) {
         let concerned = self.refunds_for_left_goods(ix);
         let order = self.orders.get(ix);
-        let to_hold = Vec::from_iter(
-            concerned.iter().filter(|owed| order.is_unpaid(owed) && order.hold_of(owed).is_none()),
-        );
-        let to_free = order
-            .tagged
-            .rare
-            .holds
-            .iter()
-            .filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
+        let due = concerned.iter().filter(|owed| order.is_unpaid(owed) && order.hold_of(owed).is_none());
+        let to_hold = Vec::from_iter(due);
+        let holds = order.tagged.rare.holds.iter();
+        let to_free = holds.filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
         let to_free = Vec::from_iter(to_free.map(|(owed, _)| owed.clone()));
         let withdrawn = order.tagged.withdrawn.clone();
         for owed in to_hold {
@@ -107,7 +99,7 @@ impl Inventory {
         }
     }
 
-    /// Follows a change of the goods that have left, which may come too late to hold their refund.
+    /// Raises a notice if a hand-over concerns a refund that is already paid, and closes it once no refund is concerned.
     pub(crate) fn review_paid_refunds(&self, step: &mut Step, ix: OrderSlot) {
         let order = self.orders.get(ix);
         let concerned = self.refunds_for_left_goods(ix);
@@ -118,22 +110,22 @@ impl Inventory {
         }
     }
 
-    /// Lets the refund that is about to be recorded under `id` wait for an amount.
+    /// Holds refund `id` until a person states its amount. It emits no event, so it may be called before the refund is recorded.
     pub(crate) fn hold_for_amount(&mut self, ix: OrderSlot, id: &RefundId) {
         self.set_hold(ix, &Owed::Refund(id.clone()), Some(AMOUNT_NEEDED));
     }
 
-    /// Follows the refund of all that was paid, which includes the lines that waited for an amount before position `first`.
+    /// Marks the refunds before index `first` that are held for an amount as replaced, because a refund of all payments covers them.
     pub(super) fn replace_unpriced_holds(&mut self, ix: OrderSlot, first: usize) {
         let order = self.orders.get(ix);
-        let waiting =
-            order.refunds()[..first].iter().filter(|it| order.hold_of_refund(it) == Some(AMOUNT_NEEDED));
-        for owed in Vec::from_iter(waiting.map(|it| Owed::Refund(it.id.clone()))) {
+        let earlier = order.refunds()[..first].iter();
+        let waiting = earlier.filter(|refund| order.hold_of_refund(refund) == Some(AMOUNT_NEEDED));
+        for owed in Vec::from_iter(waiting.map(|refund| Owed::Refund(refund.id.clone()))) {
             self.set_hold(ix, &owed, Some(RefundHold::Replaced(None)));
         }
     }
 
-    /// Holds a refund that was just recorded, if it must wait. No event then shows it as due.
+    /// Holds a new refund if its goods have left. If it is not payable, for any reason, announces it as held and returns `true`.
     pub(super) fn hold_new_refund(
         &mut self,
         step: &mut Step,
@@ -157,7 +149,7 @@ impl Inventory {
         true
     }
 
-    /// Holds a refund that is about to become due, if its goods have left and no person has decided on it. Returns whether it has.
+    /// Holds a refund that is about to become due, if its goods have left and no person has decided on it. Returns whether it did.
     pub(super) fn hold_if_goods_left(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) -> bool {
         let must_wait =
             self.orders.get(ix).hold_of(owed).is_none() && self.refunds_for_left_goods(ix).contains(owed);
@@ -168,7 +160,7 @@ impl Inventory {
         must_wait
     }
 
-    /// Lets a recorded refund wait for an amount, unless it is held already.
+    /// Holds a recorded refund until a person states its amount, and announces that. Does nothing if it is already suspended.
     pub(crate) fn hold_until_priced(&mut self, step: &mut Step, ix: OrderSlot, id: &RefundId) {
         let owed = Owed::Refund(id.clone());
         if !self.orders.get(ix).is_suspended(&owed) {
@@ -177,8 +169,8 @@ impl Inventory {
         }
     }
 
-    /// Follows the payment of a refund, which may have been on its way when it was held.
-    pub(super) fn note_if_held(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
+    /// Marks a held or dismissed refund that was `paid` anyway as released, and raises a notice unless it only lacked an amount.
+    pub(super) fn reconcile_held_payout(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         let order = self.orders.get(ix);
         if order.is_suspended(paid) {
             let have_left =
@@ -194,12 +186,9 @@ impl Inventory {
     }
 
     fn notify_of_paid_hold(&self, step: &mut Step, ix: OrderSlot) {
-        self.notify(
-            step,
-            ix,
-            PAID_NOTICE,
-            "was refunded although its goods have left. Ask the buyer to pay for them or to return them",
-        );
+        let text =
+            "was refunded although its goods have left. Ask the buyer to pay for them or to return them";
+        self.notify(step, ix, PAID_NOTICE, text);
     }
 
     pub(crate) fn notify_of_needless_refund(&self, step: &mut Step, ix: OrderSlot) {
@@ -207,14 +196,16 @@ impl Inventory {
         self.notify(step, ix, "withdrawn_refund_paid", text);
     }
 
+    /// Sets or clears the hold on a refund, and restarts the retention window if the order has ended. It emits no event.
     pub(super) fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
         let now = self.clock.now;
         self.change_order(ix, |order| {
             order.set_hold(owed, hold);
-            order.ended_at = order.ended_at.map(|_| now);
+            order.renew_retention(now);
         });
     }
 
+    /// Emits `RefundWithdrawn` for a refund that must not be paid yet. The reason says whether it is held or awaits its capture.
     fn announce_held(&mut self, step: &mut Step, ix: OrderSlot, owed: &Owed) {
         let order = self.orders.get(ix);
         debug_assert!(order.is_unpaid(owed) && !order.is_payable(owed), "a held refund is unpaid");
@@ -224,6 +215,7 @@ impl Inventory {
         self.announce_withdrawn(step, by, ix, owed);
     }
 
+    /// Emits the event that tells feed consumers to pay a refund. If its payment is not captured yet, only raises the order's version.
     pub(crate) fn announce_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
         debug_assert!(
             !self.orders.get(ix).is_suspended(owed) && self.orders.get(ix).is_unpaid(owed),
@@ -249,6 +241,7 @@ impl Inventory {
         self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
     }
 
+    /// Emits an order event of `kind` about `owed`, with the details of that whole payment or that refund.
     pub(super) fn announce_owed(
         &mut self,
         step: &mut Step,

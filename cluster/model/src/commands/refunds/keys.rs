@@ -13,19 +13,20 @@ use crate::tables::orders::attempts::RefundAttempt;
 use crate::wire::key::payment_refund_id;
 use crate::{Amount, Inventory, Owed, PaymentId, RefundKey, codec};
 
-/// Whether every provider takes `id` as a key, also after the order service has escaped it for its header.
+/// Whether `id` can be sent unchanged as any provider's idempotency key: it is short enough, and needs no escaping in a header.
 fn is_portable(id: &str) -> bool {
     id.len() <= RefundKey::MAX_CHARS
-        && id.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.:~@+=,".contains(&it))
+        && id.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.:~@+=,".contains(&byte))
 }
 
 impl Inventory {
+    /// Hashes `source` into a refund key. Under `refunds_follow_provider` it is shortened to fit the providers' limit on key length.
     fn key_hash(&self, source: &impl Serialize) -> u128 {
         let hash = xxh3_128(&codec::encode(source));
         if self.rules().refunds_follow_provider { hash >> (u128::BITS - RefundKey::SHORT_BITS) } else { hash }
     }
 
-    /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.
+    /// Gives a refund a derived provider key, for use when its id may not be unique across orders. `content` is its request's hash.
     pub(crate) fn assign_refund_key(&mut self, ix: OrderSlot, of: Owed, content: u64) {
         let hash = self.key_hash(&(&of, content));
         self.change_order(ix, |order| {
@@ -33,33 +34,34 @@ impl Inventory {
         });
     }
 
-    /// Claims a payment's id as the key of its refund. If another order has claimed it, the refund gets a key of its own.
+    /// Claims a payment's id as its refund's provider key. If the id is not portable or another order has it, derives a key instead.
     pub(crate) fn claim_payment_key(&mut self, step: &Step, ix: OrderSlot, payment: &PaymentId) {
-        let (id, order) = (payment_refund_id(payment), xxh3_64(self.orders.get(ix).id.uuid().as_bytes()));
+        let id = payment_refund_id(payment);
+        let order_hash = xxh3_64(self.orders.get(ix).id.uuid().as_bytes());
         let is_usable = is_portable(payment.as_str()) || !self.rules().refunds_follow_provider;
         match self.known_event(step, id) {
-            None if is_usable => self.remember_event(id, order, StoredOutcome::default()),
-            Some(claim) if is_usable && claim.fingerprint == order => {}
+            None if is_usable => self.remember_event(id, order_hash, StoredOutcome::default()),
+            Some(claim) if is_usable && claim.fingerprint == order_hash => {}
             _ => self.assign_refund_key(ix, Owed::Payment(payment.clone()), 0),
         }
     }
 
-    /// Keys the rests from position `first` on by their payments. Whether a rest goes back with the cancellation or later depends on
-    /// when an earlier amount was reported, which may differ when the requests are repeated after a restore.
-    pub(super) fn key_as_rests(&mut self, ix: OrderSlot, first: usize) {
-        let rests = self.orders.get(ix).refunds()[first..]
-            .iter()
-            .filter(|it| it.amount.is_some() || it.lines.is_empty());
-        let keys = Vec::from_iter(
-            rests.map(|it| (Owed::Refund(it.id.clone()), self.key_hash(&("rest", &it.payment)))),
-        );
+    /// Derives the provider keys of the refunds from index `first` on, which return the rests of payments, from their payment ids alone. A
+    /// rest is refunded with the cancellation or later, depending on when an earlier amount was reported. That timing may differ when
+    /// requests are retried after a restore, and the key must not.
+    pub(super) fn assign_rest_keys(&mut self, ix: OrderSlot, first: usize) {
+        let added = self.orders.get(ix).refunds()[first..].iter();
+        let rests = added.filter(|refund| refund.amount.is_some() || refund.lines.is_empty());
+        let keys = rests.map(|rest| (Owed::Refund(rest.id.clone()), self.key_hash(&("rest", &rest.payment))));
+        let keys = Vec::from_iter(keys);
         self.change_order(ix, |order| {
             order.extension.get_or_insert_default();
             keys.iter().for_each(|(owed, hash)| order.set_key(owed, Some(*hash)));
         });
     }
 
-    /// Gives a refund the key of its next attempt, which is for `amount`. `has_ended` tells whether the outcome of the last is known.
+    /// Ends a refund's current attempt, and derives the provider key for its next one, which is for `amount`. `has_ended` tells whether the
+    /// outcome of the old attempt is known. If not, the provider may still pay it.
     pub(super) fn renew_refund_key(
         &mut self,
         ix: OrderSlot,

@@ -1,6 +1,6 @@
 //! Records that the provider has failed to pay a refund, which is therefore due again.
 
-use super::mark_paid::payment_of_sent;
+use super::mark_paid::sent_refund_payment;
 use super::records::MAX_REFUNDS;
 use crate::commands::{Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
 use crate::tables::OrderSlot;
@@ -38,7 +38,7 @@ impl<'a> Handler<'a> for MarkRefundFailed<'a> {
             return Ok(None);
         }
         let is_reached = matches!(owed, Owed::Payment(id) if order.is_revoked(id))
-            || order.failed_attempt(owed, self.key)?.map_or(order.is_superseded(owed), |it| it.has_ended);
+            || order.failed_attempt(owed, self.key)?.map_or(order.is_superseded(owed), |old| old.has_ended);
         retry_if(is_reached, ix, 0)
     }
 
@@ -46,31 +46,37 @@ impl<'a> Handler<'a> for MarkRefundFailed<'a> {
         let Self { ref owed, key, .. } = *self;
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
-        payment_of_sent(order, owed)?;
+        sent_refund_payment(order, owed)?;
         if let Some(attempt) = order.failed_attempt(owed, key)? {
-            // The refund has a new key already.
+            // The failure is that of an earlier attempt. The refund already has a new key, so only record the outcome.
             state.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
         } else if order.tagged.rare.attempts.len() >= MAX_REFUNDS {
             return Err(Refusal::OrderHistoryFull);
         } else {
-            state.owe_again(step, cx.by, ix, owed);
+            state.reissue_refund(step, cx.by, ix, owed);
         }
         Ok(Success::applied(ix))
     }
 }
 
 impl Inventory {
-    /// Gives a refund that has not reached the buyer a new key, and makes it due unless its payment has gone since.
-    pub(crate) fn owe_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) {
+    /// Makes a failed refund due again under a new provider key, or withdraws it if its payment has been revoked or charged back.
+    pub(crate) fn reissue_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+    ) {
         let (order, now) = (self.orders.get(ix), self.clock.now);
         let Some(payment) = order.payment_of(owed).map(|payment| payment.id.clone()) else { return };
         self.renew_refund_key(ix, owed, order.amount_of(owed), true);
         self.change_order(ix, |order| {
             match owed {
                 Owed::Payment(id) => {
-                    order.payment_mut(id).into_iter().for_each(|it| it.state = PaymentState::RefundDue);
+                    order.payment_mut(id).into_iter().for_each(|known| known.state = PaymentState::RefundDue);
                 }
-                Owed::Refund(id) => order.refund_mut(id).into_iter().for_each(|it| it.refunded_seq = None),
+                Owed::Refund(id) => order.refund_mut(id).into_iter().for_each(|own| own.refunded_seq = None),
             }
             if order.is_revoked(&payment) {
                 order.set_hold(owed, Some(RefundHold::Revoked));

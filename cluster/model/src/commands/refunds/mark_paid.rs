@@ -50,8 +50,8 @@ impl<'a> Handler<'a> for MarkRefundPaid<'a> {
     }
 }
 
-/// The payment of a refund that can have been sent to the provider.
-pub fn payment_of_sent<'a>(order: &'a Order, owed: &Owed) -> Result<&'a Payment, Refusal> {
+/// Returns the payment that `owed` draws on. Refuses if the refund is unknown, or cannot have been sent to the provider yet.
+pub fn sent_refund_payment<'a>(order: &'a Order, owed: &Owed) -> Result<&'a Payment, Refusal> {
     let payment = order.payment_of(owed).ok_or_else(|| match owed {
         Owed::Payment(id) => Refusal::UnknownPayment { order: order.id, payment: id.clone() },
         Owed::Refund(id) => Refusal::UnknownRefund { refund: id.clone() },
@@ -68,8 +68,8 @@ pub fn payment_of_sent<'a>(order: &'a Order, owed: &Owed) -> Result<&'a Payment,
 }
 
 impl Inventory {
-    /// Records that a refund has been paid. If it has no amount, stores `paid`, which a later call may supply. If it has shrunk since
-    /// the attempt with that `key` or amount, it gets that attempt's amount back.
+    /// Records that a refund has been paid. If the refund has no amount, stores `paid`, which a later call may also supply. If `key` or
+    /// `paid` identifies an earlier attempt, from before the refund shrank, the refund gets that attempt's amount back.
     pub(super) fn mark_refund_paid(
         &mut self,
         step: &mut Step,
@@ -79,13 +79,15 @@ impl Inventory {
         paid: Option<Amount>,
         key: Option<&RefundId>,
     ) -> Decision {
-        let (order, owed) = (self.orders.get(ix), Owed::Refund(id.clone()));
-        let payment = payment_of_sent(order, &owed)?;
+        let order = self.orders.get(ix);
+        let owed = Owed::Refund(id.clone());
+        let payment = sent_refund_payment(order, &owed)?;
         let known = order.refund(id).ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
-        let has_amount = |it: &&RefundAttempt| !it.has_ended && paid.is_some() && it.amount == paid;
+        let matches_paid =
+            |attempt: &&RefundAttempt| !attempt.has_ended && paid.is_some() && attempt.amount == paid;
         let earlier = order
             .attempt_under(&owed, key)?
-            .or_else(|| order.earlier_attempts(&owed).find(has_amount).cloned());
+            .or_else(|| order.earlier_attempts(&owed).find(matches_paid).cloned());
         let expected = earlier.as_ref().map_or(known.amount, |attempt| attempt.amount);
         let is_paid_twice = earlier.is_some() && !known.is_due() && !order.tagged.rare.settled.contains(id);
         let exists = || Refusal::PartExists { part: OrderPart::Refund(id.clone()) };
@@ -107,7 +109,8 @@ impl Inventory {
         {
             return Err(Refusal::RefundExceedsPayment { remaining });
         }
-        let (was_due, now) = (known.is_due(), self.clock.now);
+        let was_due = known.is_due();
+        let now = self.clock.now;
         let refunded_seq = known.refunded_seq.or(Some(self.clock.last_seq.next()));
         let refund = Refund { amount, refunded_seq, ..known.clone() };
         self.change_order(ix, |order| {
@@ -125,13 +128,13 @@ impl Inventory {
         } else {
             self.raise_version(ix);
         }
-        self.note_if_withdrawn(step, ix, &owed);
+        self.reconcile_payout(step, ix, &owed);
         self.fit_refunds(step, by, ix, &payment);
         self.refund_rests(step, by, ix);
         Ok(Success::applied(ix))
     }
 
-    /// Records that a refund was paid under its old key and under its new one, so that the other refunds fit into what is really left.
+    /// Records an old `attempt` as a separate paid refund and raises a notice, because the provider has paid both it and the new one.
     fn record_second_payout(
         &mut self,
         step: &mut Step,
@@ -142,12 +145,8 @@ impl Inventory {
         amount: Amount,
     ) -> Decision {
         let id = &unused_refund_id(self.orders.get(ix), content_hash(&attempt));
-        let success = self.request_refund(
-            step,
-            by,
-            ix,
-            RefundRequest { id, amount, payment: Some(payment), is_paid: true },
-        )?;
+        let request = RefundRequest { id, amount, payment: Some(payment), is_paid: true };
+        let success = self.request_refund(step, by, ix, request)?;
         self.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
         self.notify_of_needless_refund(step, ix);
         Ok(success)

@@ -1,6 +1,6 @@
 //! Records that the provider has paid back a whole payment, which had bought nothing.
 
-use super::mark_paid::payment_of_sent;
+use super::mark_paid::sent_refund_payment;
 use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
 use crate::tables::orders::attempts::RefundAttempt;
 use crate::{
@@ -34,7 +34,7 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let id = self.payment;
         let Some(known) = order.payment(id) else { return Ok(None) };
         let is_reached = order.is_revoked(id)
-            || order.attempt_under(&Owed::Payment(id.clone()), self.key)?.is_some_and(|it| it.has_ended)
+            || order.attempt_under(&Owed::Payment(id.clone()), self.key)?.is_some_and(|old| old.has_ended)
             || (known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none());
         retry_if(is_reached, ix, known.seq)
     }
@@ -43,17 +43,18 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let Self { payment: id, key, .. } = *self;
         let ix = cx.order(self.order)?;
         let (order, owed) = (state.orders.get(ix), Owed::Payment(id.clone()));
-        let payment = payment_of_sent(order, &owed)?;
+        let payment = sent_refund_payment(order, &owed)?;
         order.attempt_under(&owed, key)?;
-        // The payment was split meanwhile, so what the provider has paid for it is its rest.
+        // The payment was split while this payout was in flight, so the payout settles the refund of its rest.
         if let Some((attempt, rest)) = order.split_payment(id) {
             let success = state.mark_refund_paid(step, cx.by, ix, &rest, None, None)?;
             state.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
             return Ok(success);
         }
-        let (refunded, now) = (Payment { state: PaymentState::Refunded, ..payment.clone() }, state.clock.now);
+        let refunded = Payment { state: PaymentState::Refunded, ..payment.clone() };
+        let now = state.clock.now;
         state.record_payment(step, cx.by, ix, refunded, OrderEventKind::Refunded);
-        state.note_if_withdrawn(step, ix, &owed);
+        state.reconcile_payout(step, ix, &owed);
         state.change_order(ix, |order| order.renew_retention(now));
         Ok(Success::applied(ix))
     }

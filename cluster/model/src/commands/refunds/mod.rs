@@ -1,4 +1,8 @@
 //! The money that an order owes its buyer: refunds, and chargebacks, which withdraw them.
+//!
+//! Holdfast moves no money. It announces a refund as *due*, and a consumer of the feed has the payment provider pay it. [`crate::Owed`]
+//! names either a whole payment or one refund record. Holdfast has no prices, so a refund may be *unpriced*: it lists only lines, which
+//! that consumer prices. A payment's *rest* is its amount less its priced refunds. A *deposit* is a partial payment.
 
 pub mod charge_back;
 pub mod dismiss;

@@ -1,4 +1,4 @@
-//! Makes refunds due. `sharing` decides their amounts, `keys` gives them their keys, and `payouts` records what became of them.
+//! Records new refunds and raises notices about them. `sharing` decides their amounts, and `keys` gives them their provider keys.
 
 use super::sharing::{Extent, PaymentShare};
 use crate::commands::booking::notices::{Notice, notice_cause};
@@ -9,14 +9,13 @@ use crate::{
     Reason, Refund, RefundId, notice_id,
 };
 
-/// The number of refunds, or of their earlier keys, at which an order takes no request for another. A chargeback emits an event for each
-/// refund that is due.
+/// The most refunds, or earlier attempts, that requests may add to an order. It bounds the events that a chargeback emits.
 pub(super) const MAX_REFUNDS: usize = 1000;
 
 /// The code of the notice that a buyer may have got less than the price of the cancelled lines.
 const CAP_NOTICE: &str = "refund_capped";
 
-/// What a request makes due: one refund for each of the `shares`. The first has the `id` and the `lines`.
+/// The refunds of one request, one for each of the `shares`. Only the first gets the `id` and the `lines`.
 pub struct NewRefund {
     pub id: RefundId,
     /// The hash of the request.
@@ -35,13 +34,12 @@ pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
     ids.find(|id| used.clone().all(|known| known != id)).expect("the attempts do not end")
 }
 
-/// Whether a new refund's payment has its amount left. Unless the provider has paid it, that is an accepted payment which has not been
-/// charged back, or one that was split.
+/// The invariant for a new refund: its payment has enough left and, unless the refund is already paid, is refundable or was split.
 fn is_funded(order: &Order, refund: &Refund) -> bool {
     let Some(payment) = order.payment(&refund.payment).map(|known| &known.payment) else { return false };
     if refund.is_due()
         && payment.state != PaymentState::Refunded
-        && order.refundable().all(|it| it != payment)
+        && order.refundable().all(|other| other != payment)
     {
         return false;
     }
@@ -56,6 +54,7 @@ fn is_funded(order: &Order, refund: &Refund) -> bool {
 }
 
 impl Inventory {
+    /// Records the unpaid refunds of one request. Each is announced as due, unless it must be held.
     pub(crate) fn record_refunds(
         &mut self,
         step: &mut Step,
@@ -66,7 +65,7 @@ impl Inventory {
         self.add_refunds(step, by, ix, refund, false);
     }
 
-    /// Makes a part of a payment due that belongs to no units and no request.
+    /// Makes `amount` of a payment due as a refund without lines, whose id derives from the payment. `None` means all of its rest.
     pub(crate) fn give_back(
         &mut self,
         step: &mut Step,
@@ -80,6 +79,7 @@ impl Inventory {
         self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
     }
 
+    /// Adds one refund for each share, and emits its event: as paid if `is_paid`, and otherwise as held or due.
     pub(super) fn add_refunds(
         &mut self,
         step: &mut Step,
@@ -106,7 +106,7 @@ impl Inventory {
             if is_paid {
                 // No event may show it as due, or a reader of the feed would pay it again.
                 let now = self.clock.now;
-                self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
+                self.change_order(ix, |order| order.renew_retention(now));
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
             } else if !self.hold_new_refund(step, by, ix, &refund) {
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
@@ -114,7 +114,8 @@ impl Inventory {
         }
     }
 
-    /// Does what a cancellation needs besides its own refunds, which start at position `first`.
+    /// Finishes a cancellation whose refunds start at index `first`. Unpriced lines mark the order, and raise a notice if their refund may
+    /// fall short. A full refund replaces the refunds that await an amount, and schedules the rests that are not known yet.
     pub(crate) fn follow_up_refunds(
         &mut self,
         step: &mut Step,
@@ -134,7 +135,7 @@ impl Inventory {
             Extent::Everything { rests_owed } => {
                 self.replace_unpriced_holds(ix, first);
                 if self.orders.get(ix).has_unpriced_cancellation() {
-                    self.key_as_rests(ix, first);
+                    self.assign_rest_keys(ix, first);
                 }
                 if !rests_owed.is_empty() {
                     self.change_order(ix, |order| order.tagged.rests_owed = rests_owed);
@@ -145,30 +146,32 @@ impl Inventory {
         }
     }
 
-    /// Gives back the rest of each payment that owes it, unless a refund without an amount may still take from it.
+    /// Refunds the rest of each payment in `rests_owed`. A payment is skipped while an unpriced refund leaves its rest unknown.
     pub(super) fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
-            // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
+            // With a single payment, its unpriced refunds are assumed to add up to it until their amounts are reported.
             let was_one_of_several =
                 !order.tagged.rare.revoked.is_empty() && order.progress().deposits.contains(&payment);
             let is_only = order.accepted().nth(1).is_none() && !was_one_of_several;
-            let is_open = |it: &Refund| it.amount.is_none() && (it.is_due() || is_only);
-            if order.standing_refunds().any(|it| it.payment == payment && is_open(it)) {
+            let leaves_rest_unknown =
+                |refund: &Refund| refund.amount.is_none() && (refund.is_due() || is_only);
+            if order.standing_refunds().any(|known| known.payment == payment && leaves_rest_unknown(known)) {
                 continue;
             }
-            let account = order.accounts().into_iter().find(|it| *it.payment == payment && !it.is_empty());
-            let shares =
-                Vec::from_iter(account.map(|it| (payment.clone(), it.rest.filter(|_| !it.has_unpriced))));
+            let account = order.accounts().into_iter().find(|own| *own.payment == payment && !own.is_empty());
+            let rest = account.map(|account| account.rest.filter(|_| !account.has_unpriced));
+            let shares = Vec::from_iter(rest.map(|rest| (payment.clone(), rest)));
             let first = order.refunds().len();
             let content = content_hash(&payment);
             let id = unused_refund_id(order, content);
             self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
             self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
-            self.key_as_rests(ix, first);
+            self.assign_rest_keys(ix, first);
         }
     }
 
+    /// Raises the notice that an unpriced refund is capped by one payment's rest, although its lines may cost more.
     pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
         self.notify(step, ix, CAP_NOTICE, text);
@@ -190,17 +193,11 @@ impl Inventory {
         let lines = self.orders.get(ix).paid_for(&refund).to_vec();
         let Refund { id, payment, amount, .. } = refund;
         let money = Payment { id: payment, state: PaymentState::Accepted, amount };
-        self.emit_part_event(
-            step,
-            by,
-            ix,
-            kind,
-            OrderEventDetail { part: OrderPart::Refund(id), lines },
-            Some(&money),
-        );
+        let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
+        self.emit_part_event(step, by, ix, kind, detail, Some(&money));
     }
 
-    /// Tells a person about the money of order `ix`. Neither `code` nor `text` needs escaping in JSON.
+    /// Raises an operator notice about order `ix`, filed under its first store. `code` goes into the JSON body unescaped.
     pub(super) fn notify(&self, step: &mut Step, ix: OrderSlot, code: &'static str, text: &str) {
         let (order, seq) = (self.orders.get(ix).id, self.clock.last_seq);
         let reason = Reason::new(format!("{code}: order {order} {text}"));

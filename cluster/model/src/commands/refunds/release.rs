@@ -15,7 +15,7 @@ use crate::{
 pub struct ReleaseRefund<'a> {
     pub order: OrderId,
     pub owed: &'a Owed,
-    /// If set, refunds of this amount take its place. The order's payments share it.
+    /// If set to another amount, the held refund is replaced by new refunds that split this amount among the order's payments.
     pub amount: Option<Amount>,
 }
 
@@ -49,7 +49,7 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
         check_undecided(known, owed)?;
         let hold = after_release(known, owed, amount);
         let RefundHold::Replaced(Some(amount)) = hold else {
-            // Other refunds may have used the money of a dismissed one.
+            // Release the refund as it is. If it was dismissed, check first that other refunds have not used its money.
             if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (known.hold_of(owed), owed)
                 && let Some(Refund { amount: Some(amount), payment, .. }) = known.refund(id)
             {
@@ -68,11 +68,12 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
         if amount.minor_units() == 0 {
             return Err(Refusal::QuantityOutOfRange { row: None });
         }
+        // Replace the refund. Work on a copy of the order, because `share_amount` may still refuse.
         let mut order = known.clone();
         order.set_hold(owed, Some(hold));
         let only = if let Owed::Payment(payment) = owed { Some(payment) } else { None };
         if let Some(payment) = only {
-            // Accepting any other payment would mean that it has bought the order.
+            // Only a deposit can be refunded in part. Marking any other payment as accepted would mean that it has bought the order.
             if !order.progress().deposits.contains(payment) {
                 return Err(order.conflict());
             }
@@ -89,7 +90,7 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
     }
 }
 
-/// The state of a refund after its release with `amount`.
+/// Returns the state of a held refund after its release: `Replaced` if the release states a different `amount`, or else `Released`.
 pub fn after_release(order: &Order, owed: &Owed, amount: Option<Amount>) -> RefundHold {
     if amount.is_none() || amount == order.amount_of(owed) {
         RefundHold::Released

@@ -42,11 +42,8 @@ impl<'a> Handler<'a> for RequestRefund<'a> {
     }
 
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
-        state.retry_of_part(
-            cx.order(self.order)?,
-            OrderPart::Refund(self.refund.id.clone()),
-            &self.refund.content(),
-        )
+        let part = OrderPart::Refund(self.refund.id.clone());
+        state.retry_of_part(cx.order(self.order)?, part, &self.refund.content())
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
@@ -96,13 +93,8 @@ impl Inventory {
             self.split_due_payment(step, by, ix, payment, share.unwrap_or(amount));
         }
         self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
-        self.add_refunds(
-            step,
-            by,
-            ix,
-            NewRefund { id: id.clone(), content, lines: Vec::new(), shares },
-            is_paid,
-        );
+        let refund = NewRefund { id: id.clone(), content, lines: Vec::new(), shares };
+        self.add_refunds(step, by, ix, refund, is_paid);
         for (payment, _) in &paid {
             self.fit_refunds(step, by, ix, payment);
             if self.orders.get(ix).progress().charged_back.contains(payment) {

@@ -51,16 +51,16 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
         }
         let is_of_payment = |owed: &Owed| match owed {
             Owed::Payment(payment) => payment == id,
-            Owed::Refund(refund) => order.refund(refund).is_some_and(|it| it.payment == *id),
+            Owed::Refund(refund) => order.refund(refund).is_some_and(|known| known.payment == *id),
         };
         let (restored, withdrawn): (Vec<_>, Vec<_>) =
             order.tagged.withdrawn.iter().cloned().partition(is_of_payment);
-        // Nothing was refunded from the payment while it was gone.
+        // Cancellations during the chargeback refunded nothing from this payment, so a person must check whether it owes a refund.
         let has_cancelled = order.progress().cancellations.iter().any(|known| known.was_paid)
             || order.refunds().iter().any(|known| !known.lines.is_empty() && known.payment != *id)
             || order.is_undone();
-        let has_money = order.payment(id).is_some_and(|it| {
-            payment_state == PaymentState::Accepted && !order.account(&it.payment).is_empty()
+        let has_money = order.payment(id).is_some_and(|known| {
+            payment_state == PaymentState::Accepted && !order.account(&known.payment).is_empty()
         });
         let now = state.clock.now;
         state.change_order(ix, |order| {
@@ -68,7 +68,7 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
             order.tagged.rare.disputes_won.retain(|payment| payment != id);
             order.tagged.rare.disputes_won.push(id.clone());
             order.tagged.withdrawn = withdrawn;
-            order.ended_at = order.ended_at.map(|_| now);
+            order.renew_retention(now);
         });
         state.raise_version(ix);
         for owed in &restored {

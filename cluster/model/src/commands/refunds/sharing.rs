@@ -1,5 +1,4 @@
-//! Decides which payments a refund draws on, whether it comes from a cancellation, an edit or a request of its own. No payment gives
-//! back more than it brought.
+//! Decides which payments a refund draws on, so that no payment is refunded by more than its amount.
 //!
 //! Holdfast has no prices. A refund without an amount is therefore priced by its recipient, up to the rest of its payment, and no
 //! amount can be promised from that payment until the recipient has said what it paid.
@@ -20,7 +19,7 @@ pub struct RefundPlan {
 }
 
 impl RefundPlan {
-    /// Lets a person price the lines in place of the refund's recipient. A plan that gives everything back needs no price.
+    /// Changes a plan with a single unpriced refund of lines so that it is held until a person states the amount. Others are unchanged.
     pub fn held_if_unpriced(self) -> Self {
         let is_unpriced = matches!((&self.extent, &self.shares[..]), (Extent::Lines { .. }, [(_, None)]));
         if is_unpriced { Self { extent: Extent::Held, ..self } } else { self }
@@ -29,7 +28,7 @@ impl RefundPlan {
 
 /// How much of the order's money a cancellation gives back.
 pub enum Extent {
-    /// The shares, and nothing follows from them.
+    /// Exactly the amounts in the shares.
     Shares,
     /// The price of the lines, up to the rest of one payment. That may fall short while other payments have money.
     Lines { may_fall_short: bool },
@@ -41,17 +40,19 @@ pub enum Extent {
     Everything { rests_owed: Vec<PaymentId> },
 }
 
-/// Takes a stated amount from the order's accounts in turn, or from that of the `only` payment.
+/// Splits a stated refund `amount` among the order's payments, or takes it from the `only` one. The final payment is drawn on first: 25
+/// from a deposit of 10 and a final payment of 20 is 20 and 5. Refuses more than their known rests cover.
 pub fn share_amount(
     order: &Order,
     amount: Amount,
     only: Option<&PaymentId>,
 ) -> Result<Vec<PaymentShare>, Refusal> {
     let mut accounts = order.accounts();
-    accounts.retain(|it| only.is_none_or(|only| only == it.payment));
-    let has_currency = |it: &&Account<'_>| it.rest.is_none_or(|rest| rest.currency() == amount.currency());
+    accounts.retain(|account| only.is_none_or(|only| only == account.payment));
+    let has_currency =
+        |account: &&Account<'_>| account.rest.is_none_or(|rest| rest.currency() == amount.currency());
     let Some(first) = accounts.iter().find(has_currency) else {
-        let currency = accounts.iter().find_map(|it| it.rest).unwrap_or(amount).currency();
+        let currency = accounts.iter().find_map(|account| account.rest).unwrap_or(amount).currency();
         return Err(Refusal::RefundExceedsPayment { remaining: total_in(&rests(&accounts), currency) });
     };
     // A payment of unknown amount cannot be checked. It is trusted if the caller names it, or if it is a paid order's first account.
@@ -59,7 +60,7 @@ pub fn share_amount(
     if amount.minor_units() == 0 || is_trusted {
         return Ok(vec![(first.payment.clone(), Some(amount))]);
     }
-    share_out(amount, &rests(accounts.iter().filter(|it| !it.has_unpriced))).ok_or_else(|| {
+    share_out(amount, &rests(accounts.iter().filter(|account| !account.has_unpriced))).ok_or_else(|| {
         let remaining = total_in(&rests(&accounts), amount.currency());
         if amount.minor_units() <= remaining.minor_units() {
             Refusal::RefundsMixed { remaining, needs_amount: false }
@@ -69,8 +70,10 @@ pub fn share_amount(
     })
 }
 
-/// Plans a cancellation that states no amount, for an order that has an account. `takes_all` tells whether no unit stays open, and
-/// `is_unfulfilled` whether none has left.
+/// Plans the refund for a cancellation that states no amount. The order must have a refundable payment. `takes_all` means that no unit
+/// stays open, and `is_unfulfilled` that none has left.
+///
+/// Cancelling everything refunds each payment's rest. Otherwise the refund is unpriced. `docs/reference/order-rules.md` has the cases.
 pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> RefundPlan {
     let (empty, funded): (Vec<_>, Vec<_>) = order.accounts().into_iter().partition(Account::is_empty);
     let lines = Extent::Lines { may_fall_short: funded.len() > 1 };
@@ -78,12 +81,12 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Refu
     let Some(first) = funded.first() else {
         return RefundPlan { shares: rests(empty.first()), extent: lines };
     };
-    let Some(rest) = first.rest.filter(|_| funded.iter().all(|it| it.rest.is_some())) else {
+    let Some(rest) = first.rest.filter(|_| funded.iter().all(|account| account.rest.is_some())) else {
         return RefundPlan { shares: unpriced(first), extent: lines };
     };
     let is_shared = order.accepted().nth(1).is_some();
 
-    let comparable = |it: &&Account<'_>| it.rest.filter(|it| it.currency() == rest.currency());
+    let comparable = |account: &&Account<'_>| account.rest.filter(|own| own.currency() == rest.currency());
     let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
     if !takes_all && is_shared && !order.has_unpriced_cancellation() {
         let remaining = total_in(&rests(&funded), rest.currency());
@@ -92,36 +95,38 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Refu
     if !takes_all || !is_unfulfilled || keeps_money(order) {
         return RefundPlan { shares: unpriced(largest), extent: lines };
     }
-    // The recipient goes on pricing the lines of a single payment, whether or not it has reported the earlier amounts yet.
+    // Once a sole payment has had an unpriced refund, the next one is unpriced too, even if the earlier amount has been reported.
     let is_unpriced =
-        |it: &&Account<'_>| it.has_unpriced || (!is_shared && order.has_unpriced_cancellation());
+        |account: &&Account<'_>| account.has_unpriced || (!is_shared && order.has_unpriced_cancellation());
     let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(is_unpriced);
     RefundPlan {
         shares: if now.is_empty() { unpriced(largest) } else { rests(now) },
-        extent: Extent::Everything { rests_owed: later.iter().map(|it| it.payment.clone()).collect() },
+        extent: Extent::Everything { rests_owed: later.iter().map(|own| own.payment.clone()).collect() },
     }
 }
 
-/// The refund that `owed` names, if it is for no units. The refunds of one request share its content hash.
+/// Returns the refund that `owed` names, unless it stems from a cancellation of lines or from an edit. Only the first refund of a request
+/// has the lines, so this checks all that share its content hash.
 pub(super) fn requested_refund<'a>(order: &'a Order, owed: &Owed) -> Option<&'a Refund> {
     let Owed::Refund(id) = owed else { return None };
     order.refund(id).filter(|known| {
-        order.refunds().iter().all(|it| it.content != known.content || it.lines.is_empty())
+        order.refunds().iter().all(|other| other.content != known.content || other.lines.is_empty())
             && order.progress().edits.iter().all(|edit| edit.content != known.content)
     })
 }
 
-/// Whether an order has ended, and has promised all of a payment back.
+/// Whether the order is cancelled or expired, keeps no money, and has refunds that cover all of payment `id`.
 pub fn is_given_back(order: &Order, id: &PaymentId) -> bool {
     order.is_undone()
-        && order.refundable().any(|it| it.id == *id && order.account(it).is_empty())
+        && order.refundable().any(|payment| payment.id == *id && order.account(payment).is_empty())
         && !keeps_money(order)
 }
 
-/// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
+/// Whether the shop keeps the price of some cancelled units, because their refund was waived, dismissed or stated as 0. The rests of the
+/// payments then include that price, so they must not be refunded in full.
 pub(super) fn keeps_money(order: &Order) -> bool {
     let (progress, rare) = (order.progress(), &order.tagged.rare);
-    let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
+    let refunds = || order.refunds().iter().filter(|refund| !progress.charged_back.contains(&refund.payment));
     let is_free = |refund: &Refund| {
         refund.amount.is_some_and(|amount| amount.minor_units() == 0) && !rare.settled.contains(&refund.id)
     };
@@ -153,6 +158,7 @@ pub fn share_out(amount: Amount, rests: &[PaymentShare]) -> Option<Vec<PaymentSh
     (missing == 0).then_some(shares)
 }
 
+/// Sums the known amounts in `currency`, capped at [`MAX_TOTAL`].
 pub fn total_in(rests: &[PaymentShare], currency: Currency) -> Amount {
     let amounts = rests.iter().filter_map(|(_, rest)| rest.filter(|rest| rest.currency() == currency));
     let total = amounts.fold(0, |sum, rest| (sum + rest.minor_units()).min(MAX_TOTAL));

@@ -6,7 +6,7 @@ use crate::tables::{Order, OrderSlot};
 use crate::{Inventory, OrderEventKind, OrderStatus, Owed, Payment, PaymentState, RefundCause};
 
 impl Inventory {
-    /// Adds or updates a payment and emits its event.
+    /// Adds or updates a payment, and emits an event of `kind`. A refund that would be due is held instead if its goods have left.
     pub(crate) fn record_payment(
         &mut self,
         step: &mut Step,
@@ -38,7 +38,7 @@ impl Inventory {
         self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
     }
 
-    /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
+    /// Refunds what is left of each deposit of an order that has ended unpaid.
     pub(crate) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         if !self.rules().payment_accounts {
             return self.refund_deposits_before_accounts(step, by, ix);
@@ -48,6 +48,7 @@ impl Inventory {
         }
     }
 
+    /// Refunds one deposit: as a whole payment if no refund has drawn on it, and otherwise only its rest, as soon as that is known.
     pub(crate) fn refund_rest_of_deposit(
         &mut self,
         step: &mut Step,
@@ -60,7 +61,7 @@ impl Inventory {
         if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
             self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
         } else if has_unpriced && !order.tagged.rare.revoked.is_empty() {
-            // The order was paid when that refund became due, and nobody knows yet what it leaves.
+            // An unpriced refund dates from before a revocation, when the order was paid. The rest must wait for that refund's amount.
             if !order.tagged.rests_owed.contains(&deposit.id) {
                 self.change_order(ix, |order| order.tagged.rests_owed.push(deposit.id));
             }
@@ -70,7 +71,8 @@ impl Inventory {
         }
     }
 
-    /// A deposit's refund always has a key of its own. An expiry has no look-up that could tell whether another order has used its id.
+    /// Makes a whole deposit due for a refund. It always gets a derived provider key, because an expiry has no archive look-up that could
+    /// tell whether another order has used the payment's id.
     pub(crate) fn refund_deposit(
         &mut self,
         step: &mut Step,
@@ -88,7 +90,8 @@ impl Inventory {
         self.record_refund_due(step, by, ix, deposit, cause);
     }
 
-    /// Makes the authorizations that an immediate order has only recorded due for a void, once no capture can buy it.
+    /// Once an immediate order is cancelled or paid, makes its unused authorizations due, which tells the shop to void them. Such an
+    /// authorization is stored as `Failed` and uncaptured.
     pub(crate) fn void_waiting_authorizations(
         &mut self,
         step: &mut Step,
@@ -97,23 +100,19 @@ impl Inventory {
     ) {
         let order = self.orders.get(ix);
         let payments = order.payments.iter().map(|known| &known.payment);
-        let waiting = payments.filter(|it| it.state == PaymentState::Failed && order.is_uncaptured(&it.id));
+        let waiting = payments
+            .filter(|payment| payment.state == PaymentState::Failed && order.is_uncaptured(&payment.id));
         for payment in Vec::from_iter(waiting.cloned()) {
             let Some(cause) = closing_cause(self.orders.get(ix)) else { return };
-            // Only a report of this payment has the look-up that tells whether another order has used its id.
+            // Use a derived key. Only a report of this payment has the look-up that tells whether another order has used its id.
             self.assign_refund_key(ix, Owed::Payment(payment.id.clone()), 0);
-            self.record_refund_due(
-                step,
-                by,
-                ix,
-                Payment { state: PaymentState::RefundDue, ..payment },
-                cause,
-            );
+            let due = Payment { state: PaymentState::RefundDue, ..payment };
+            self.record_refund_due(step, by, ix, due, cause);
         }
     }
 }
 
-/// Why no payment can buy an order any more, whatever its goods.
+/// Returns why a further payment must be refunded regardless of stock: the order is cancelled or already paid. Otherwise `None`.
 pub fn closing_cause(order: &Order) -> Option<RefundCause> {
     match order.status {
         OrderStatus::Cancelled => Some(RefundCause::OrderCancelled),
@@ -121,7 +120,7 @@ pub fn closing_cause(order: &Order) -> Option<RefundCause> {
     }
 }
 
-/// Whether an expired order may reserve its goods again. If it had deposits, they are gone, so the rest of the price cannot buy it.
+/// Whether an expired order may reserve its goods again. Deposits are refunded at expiry, so the balance alone must not buy it.
 pub fn may_reacquire(order: &Order) -> bool {
     order.progress().deposits.is_empty()
 }
