@@ -10,7 +10,7 @@ use crate::tables::{Order, OrderSlot};
 use crate::{Amount, Inventory, OrderEventKind, Owed, PaymentId, PaymentOutcome, PaymentState};
 
 impl Order {
-    /// Records that the money of an authorization has arrived. `stated` is the amount in that report.
+    /// Records a capture. If its report `stated` no amount, marks the amount as only authorized, so that a later report may correct it.
     pub(super) fn mark_captured(&mut self, id: &PaymentId, stated: Option<Amount>) {
         self.tagged.rare.uncaptured.retain(|known| known != id);
         self.tagged.rare.authorized_amounts.extend(stated.is_none().then(|| id.clone()));
@@ -18,6 +18,8 @@ impl Order {
 }
 
 impl Inventory {
+    /// Applies the capture of an authorization that has already affected its order. Updates the amount, marks the order as paid if this
+    /// payment has bought it, and announces the refunds that waited for the capture.
     pub(super) fn capture(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         let id = paying.payment;
         if let Some(amount) = paying.amount {
@@ -36,10 +38,10 @@ impl Inventory {
                 self.emit_order_event(step, by, ix, OrderEventKind::PartlyPaid, Some(&payment));
             }
             PaymentState::Accepted if !order.is_undone() => self.mark_paid(step, by, ix, &payment),
-            // Its void was sent or recorded, but the capture came first.
-            PaymentState::RefundDue if order.is_payable(&whole) => self.owe_again(step, by, ix, &whole),
+            // The authorization was due for a void, or recorded as voided, but was captured after all. The money must be refunded.
+            PaymentState::RefundDue if order.is_payable(&whole) => self.reissue_refund(step, by, ix, &whole),
             PaymentState::Refunded if order.refunds().iter().all(|refund| refund.payment != *id) => {
-                self.owe_again(step, by, ix, &whole);
+                self.reissue_refund(step, by, ix, &whole);
             }
             _ => self.raise_version(ix),
         }
@@ -50,8 +52,7 @@ impl Inventory {
         }
     }
 
-    /// Records an amount that the payment's earlier reports lacked, or had only from an authorization. It emits no event of its own,
-    /// because a second `Paid` would look like a second payment.
+    /// Stores a known payment's missing or final amount. It emits no `Paid` event, because that would look like a second payment.
     pub(super) fn restate_amount(
         &mut self,
         step: &mut Step,
@@ -72,7 +73,7 @@ impl Inventory {
         self.raise_version(ix);
     }
 
-    /// Changes the amount of a payment, and its refunds with it.
+    /// Changes a payment's amount. A lower one shrinks its refunds. A higher one refunds the difference if it was refunded in full.
     fn set_amount(
         &mut self,
         step: &mut Step,
@@ -85,7 +86,7 @@ impl Inventory {
         let Some(old) = order.payment(id).map(|known| known.payment.clone()) else { return };
         let was_given_back = is_given_back(order, id);
         self.change_order(ix, |order| {
-            order.payment_mut(id).into_iter().for_each(|it| it.amount = Some(amount));
+            order.payment_mut(id).into_iter().for_each(|payment| payment.amount = Some(amount));
         });
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RefundsExceedCapture) {
@@ -100,10 +101,10 @@ impl Inventory {
         self.fit_refunds(step, by, ix, id);
     }
 
-    /// Takes the part of an authorization that was not captured off its refunds, oldest first.
+    /// Deducts `difference`, the part of an authorization that was not captured, from its priced refunds, oldest first.
     ///
-    /// Only the shop knows what a refund without an amount is worth. Any difference that is left settles the oldest of those. Later ones
-    /// may or may not have been deducted too, so a person decides. If the whole order has ended, they stay, and take all that has arrived.
+    /// Any remainder is assumed to settle the oldest unpriced refund. The shop may have deducted the later unpriced ones too, so they are
+    /// held for a person. If the whole order was cancelled, the unpriced refunds stay due instead.
     fn settle_by_difference(
         &mut self,
         step: &mut Step,

@@ -40,7 +40,8 @@ impl<'a> Handler<'a> for Commit {
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let Self { refuses_short, reacquire, conditions, .. } = *self;
         let ix = cx.order(self.order)?;
-        let (order, hold) = (state.orders.get(ix), state.hold_of(ix));
+        let order = state.orders.get(ix);
+        let hold = state.hold_of(ix);
         let status = order.status;
         let may_commit = match status {
             OrderStatus::Placed => true,

@@ -1,5 +1,4 @@
-//! Records a payment provider's report: the payment that buys an order, a deposit or a failure. `captures` and `revocations` have the
-//! later steps of a payment.
+//! Records a payment provider's report, such as a success, a deposit or a failure. See also `captures` and `revocations`.
 
 use crate::commands::booking::terms::GoodsChecks;
 use crate::commands::holds::deadlines::NewDeadline;
@@ -11,7 +10,7 @@ use crate::tables::orders::OrderPayment;
 use crate::tables::{Order, OrderSlot};
 use crate::{
     Amount, ArchiveId, HoldId, Inventory, OrderEventKind, OrderId, OrderStatus, Payment, PaymentId,
-    PaymentOutcome, PaymentState, Properties, RefundCause, Refusal, Role, Seq, Target,
+    PaymentOutcome, PaymentState, Properties, Refusal, Role, Seq, Target,
 };
 
 #[derive(Clone, Copy)]
@@ -58,8 +57,8 @@ impl<'a> Handler<'a> for Pay<'a> {
             && !order.is_uncaptured(self.payment)
     }
 
-    /// A report is a retry unless it takes its payment further, or has a better amount. That of a success is better than that of an
-    /// authorization, and a higher authorization is better than a lower one.
+    /// A report is a retry unless it advances the payment (see the table in the parent module) or has a better amount. A captured amount is
+    /// better than an authorized one, and a higher authorization is better than a lower one.
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
@@ -128,7 +127,13 @@ impl<'a> Handler<'a> for Pay<'a> {
             PaymentOutcome::Failed if is_full && !self.merge => {
                 return Err(Refusal::TooManyPayments { limit: state.config.max_order_payments });
             }
-            PaymentOutcome::Failed if !is_full => state.record_failed_payment(step, cx.by, ix, self),
+            PaymentOutcome::Failed if !is_full => {
+                debug_assert!(known.is_none(), "a failure does not replace a known payment");
+                // With `merge`, the amount is dropped so that the result does not depend on the order of the reports.
+                let amount = self.amount.filter(|_| !self.merge);
+                let payment = Payment { amount, ..self.in_state(PaymentState::Failed) };
+                state.record_payment(step, cx.by, ix, payment, OrderEventKind::PaymentFailed);
+            }
             PaymentOutcome::Failed | PaymentOutcome::Pending => {
                 return Ok(Success::unchanged(ix, Seq(0)));
             }
@@ -144,24 +149,29 @@ impl Pay<'_> {
 }
 
 impl Inventory {
-    /// Decides what a new authorization or success does for its order.
+    /// Applies a new authorization or success. It becomes a deposit, buys the order's goods, or is made due for a refund if it cannot.
     fn take_payment(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         let order = self.orders.get(ix);
         let is_authorization = paying.outcome == PaymentOutcome::Authorized;
         if paying.is_deposit {
             return self.record_deposit(step, by, ix, paying);
         }
-        // Its goods would be sold for good, so an immediate order waits for the money.
+        // An immediate order's sale is final, so it waits for the capture. Until then the payment is stored as `Failed`.
         if is_authorization && !order.is_deferred() && closing_cause(order).is_none() {
             let payment = paying.in_state(PaymentState::Failed);
             return self.record_payment(step, by, ix, payment, OrderEventKind::PaymentAuthorized);
         }
         let was_committed = matches!(order.status, OrderStatus::Committed | OrderStatus::Fulfilled);
         if let Err(cause) = self.buy_goods(step, by, ix, paying) {
-            return self.reject_payment(step, by, ix, paying, cause);
+            // A payment that can buy nothing is refunded rather than refused, because the buyer has already been charged.
+            if self.rules().derived_refund_keys {
+                self.claim_payment_key(step, ix, paying.payment);
+            }
+            return self.record_refund_due(step, by, ix, paying.in_state(PaymentState::RefundDue), cause);
         }
         debug_assert!(!self.orders.get(ix).is_paid(), "a second payment is refunded");
-        let (payment, seq) = (paying.in_state(PaymentState::Accepted), self.clock.last_seq.next());
+        let payment = paying.in_state(PaymentState::Accepted);
+        let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| {
             order.upsert_payment(payment.clone(), seq);
             order.clear_to_leave();
@@ -178,7 +188,7 @@ impl Inventory {
         }
     }
 
-    /// Follows the arrival of the money that has bought an order.
+    /// Marks the order as paid, and emits `Paid`. A fulfilled order keeps its status. A deferred one stays open until it is fulfilled.
     pub(super) fn mark_paid(
         &mut self,
         step: &mut Step,
@@ -203,38 +213,8 @@ impl Inventory {
         self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(payment));
     }
 
-    fn reject_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &Pay<'_>,
-        cause: RefundCause,
-    ) {
-        if self.rules().derived_refund_keys {
-            self.claim_payment_key(step, ix, paying.payment);
-        }
-        self.record_refund_due(step, by, ix, paying.in_state(PaymentState::RefundDue), cause);
-    }
-
-    fn record_failed_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        paying: &Pay<'_>,
-    ) {
-        debug_assert!(
-            self.orders.get(ix).payment(paying.payment).is_none(),
-            "a failure does not replace a known payment"
-        );
-        let amount = paying.amount.filter(|_| !paying.merge);
-        let payment = Payment { amount, ..paying.in_state(PaymentState::Failed) };
-        self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
-    }
-
-    /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
-    /// nothing, so it does not matter which lines the buyer saw.
+    /// Records a partial payment, which is refunded at once if the order is cancelled or expired. It is accepted after the final payment
+    /// too, because reports arrive in any order. It sells nothing, so the lines that the buyer saw are not checked.
     fn record_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, paying: &Pay<'_>) {
         debug_assert!(
             !self.orders.get(ix).progress().deposits.contains(paying.payment),
@@ -247,7 +227,7 @@ impl Inventory {
             order.renew_retention(now);
         });
         if is_accepted {
-            // A buyer who has paid a part will come back, and no default can know when.
+            // Remove a default deadline, because a buyer who has paid a deposit will come back at an unknown time.
             let deadline = NewDeadline::of(self.holds.get(self.hold_of(ix)));
             if deadline.is_default && deadline.at.is_some() {
                 self.set_deadline(step, by, self.hold_of(ix), NewDeadline { at: None, ..deadline });

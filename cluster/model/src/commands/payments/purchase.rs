@@ -7,7 +7,7 @@ use crate::tables::OrderSlot;
 use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
 
 impl Inventory {
-    /// Sells or commits the goods of an order for its final payment. The error is no refusal, because the buyer has already paid.
+    /// Sells or commits an order's goods for its final payment. On failure, returns the cause for refunding that payment.
     pub(super) fn buy_goods(
         &mut self,
         step: &mut Step,
@@ -40,7 +40,8 @@ impl Inventory {
         })
     }
 
-    /// Holdfast has no prices, so only the report can say that a payment is for the lines of an order that has grown.
+    /// Whether the payment may be for other lines than the order has: the report's hold or expected lines differ, or it names neither and
+    /// the order has grown. Holdfast has no prices, so it cannot tell from the amount.
     fn may_be_for_other_lines(&self, ix: OrderSlot, paying: &Pay<'_>) -> bool {
         let order = self.orders.get(ix);
         (order.tagged.rare.has_grown && paying.hold.is_none() && paying.checks.expected.is_empty())
@@ -48,6 +49,7 @@ impl Inventory {
             || self.check_expected_hold(order.id, paying.checks.expected, self.hold_of(ix)).is_err()
     }
 
+    /// Commits (deferred) or sells (immediate) a placed order's units. With `refuses_short`, first reroutes or refuses short lines.
     fn take_reserved_goods(
         &mut self,
         step: &mut Step,
@@ -72,7 +74,8 @@ impl Inventory {
         Ok(())
     }
 
-    /// Reserves the goods of an expired order again, and sells or commits them. With `may_move`, its group may supply them.
+    /// Reserves an expired order's goods again, and sells or commits them. With `may_move`, a deferred order may take missing goods from
+    /// its rerouting group. The order goes to the back of every row's queue.
     pub(super) fn take_expired_goods(
         &mut self,
         step: &mut Step,
@@ -99,6 +102,7 @@ impl Inventory {
         Ok(())
     }
 
+    /// Whether a payment commits the order's units instead of selling them. Tests plant a bug here.
     pub(super) fn commits_at_payment(&self, ix: OrderSlot) -> bool {
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment) {
@@ -107,7 +111,7 @@ impl Inventory {
         self.orders.get(ix).is_deferred()
     }
 
-    /// Follows the commit of an order's units, which an `authorization` may have caused.
+    /// Sets the order's status to `Committed` and emits that event, with the `authorization` if one has caused the commit.
     pub(super) fn mark_committed(
         &mut self,
         step: &mut Step,
@@ -115,7 +119,8 @@ impl Inventory {
         ix: OrderSlot,
         authorization: Option<&Payment>,
     ) {
-        let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
+        let seq = self.clock.last_seq.next();
+        let (now, _) = self.clock.utc();
         self.change_order(ix, |order| {
             (order.status, order.status_seq, order.ended_at) = (OrderStatus::Committed, seq.0, None);
             order.progress_mut().committed_at = Some(now);

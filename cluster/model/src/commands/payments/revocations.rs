@@ -16,6 +16,8 @@ use crate::{
 const PAYMENT_REVOKED: &str = "the order's payment was revoked";
 
 impl Inventory {
+    /// Records that payment `id` has brought no money. Withdraws its unpaid refunds, raises a notice if one was already paid, and makes the
+    /// order unpaid if the payment was accepted. An unknown payment is recorded too, because reports arrive in any order.
     pub(super) fn revoke_payment(
         &mut self,
         step: &mut Step,
@@ -23,12 +25,13 @@ impl Inventory {
         ix: OrderSlot,
         id: &PaymentId,
     ) {
-        let (order, whole) = (self.orders.get(ix), Owed::Payment(id.clone()));
+        let order = self.orders.get(ix);
+        let whole = Owed::Payment(id.clone());
         let known = order.payment(id).map(|known| known.payment.clone());
         let state = known.as_ref().map(|known| known.state);
-        let paid = order.refunds().iter().filter(|it| it.payment == *id && !it.is_due());
+        let mut paid = order.refunds().iter().filter(|refund| refund.payment == *id && !refund.is_due());
         if (state == Some(PaymentState::Refunded) && !order.is_uncaptured(id))
-            || paid.map(|it| it.amount).any(|amount| amount.is_none_or(|it| it.minor_units() > 0))
+            || paid.any(|refund| refund.amount.is_none_or(|amount| amount.minor_units() > 0))
         {
             self.notify_of_needless_refund(step, ix);
         }
@@ -64,7 +67,8 @@ impl Inventory {
         self.emit_order_event(step, by, ix, OrderEventKind::PaymentRevoked, Some(&payment));
     }
 
-    /// Takes back what an accepted payment has done for its order. The caller emits the event next.
+    /// Reverts an order after an accepted payment was revoked. An order that awaits fulfillment returns to `Placed` with a new deadline if
+    /// nothing has left, and otherwise to `Committed` with its open units withheld. The caller must emit the event next.
     fn make_unpaid(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::RevokedOrderStaysPaid) {
@@ -80,7 +84,7 @@ impl Inventory {
         let deadline = NewDeadline { at, is_default: true };
         let status = match order.status {
             OrderStatus::Placed => {
-                // Its deposits have kept its deadline away.
+                // A deposit removes the default deadline, so revoking the last one restores it.
                 if order.accepted().next().is_none() && self.holds.get(hold).terms.has_default_deadline {
                     self.set_deadline(step, by, hold, deadline);
                 }
@@ -95,9 +99,9 @@ impl Inventory {
         };
         let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| {
-            // What the buyer has paid besides now counts towards the price, and goes back if the order ends unpaid.
-            let finals =
-                Vec::from_iter(order.final_payments().map(|it| it.id.clone()).filter(|_| !order.is_undone()));
+            // The other final payments become deposits: they count towards the price, and are refunded if the order ends unpaid.
+            let finals = order.final_payments().map(|payment| payment.id.clone());
+            let finals = Vec::from_iter(finals.filter(|_| !order.is_undone()));
             order.progress_mut().deposits.extend_from_slice(&finals);
             order.tagged.rare.former_finals.extend(finals);
             if order.is_deferred() && !order.is_paid() {
@@ -118,27 +122,16 @@ impl Inventory {
     fn uncommit(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, deadline: NewDeadline) {
         let reason = Reason::new(PAYMENT_REVOKED).ok();
         let by = Attribution { reason: reason.as_ref(), ..by };
-        let (hold, committed) = (self.holds.get(ix), self.cause_of_hold(ix));
+        let hold = self.holds.get(ix);
+        let committed = self.cause_of_hold(ix);
         let reserved = Cause::Hold { hold: hold.id, expires_at: deadline.at, order: hold.order };
         for (row, qty) in Vec::from_iter(hold.reserved_lines()) {
             let preordered = self.extras.get(row).preordered;
-            self.unreserve(
-                step,
-                by,
-                row,
-                qty,
-                (MovementKind::Released, committed.clone(), HoldKind::Committed),
-            );
+            let release = (MovementKind::Released, committed.clone(), HoldKind::Committed);
+            self.unreserve(step, by, row, qty, release);
             let row = self.kept_row(step, by, row);
-            self.book_with(
-                step,
-                by,
-                row,
-                (MovementKind::Reserved, signed(qty), reserved.clone()),
-                |_, extra| {
-                    extra.preordered = preordered;
-                },
-            );
+            let reservation = (MovementKind::Reserved, signed(qty), reserved.clone());
+            self.book_with(step, by, row, reservation, |_, extra| extra.preordered = preordered);
         }
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
