@@ -1,4 +1,4 @@
-//! Changes how many units a supplier delivers. What a store has sent is a movement of goods, and is reversed instead.
+//! Changes the quantity of a supplier's delivery. A transfer between stores has already moved stock, so it must be reversed instead.
 
 use super::transit::conflict;
 use crate::commands::{
@@ -38,7 +38,7 @@ impl<'a> Handler<'a> for AmendDelivery {
         let ix = cx.transfer(self.transfer)?;
         let transfer = state.transfers.get(ix);
         let total = qty + transfer.excess();
-        // A receipt may have overtaken the amendment, and ended the delivery.
+        // A receipt may have completed the delivery before this amendment arrived. The delivery is then reopened.
         let is_overtaken = transfer.received == transfer.qty && state.live_row(transfer.to).is_some();
         if !transfer.is_delivery()
             || (transfer.status != TransferStatus::Shipped && !is_overtaken)
@@ -48,8 +48,8 @@ impl<'a> Handler<'a> for AmendDelivery {
         }
         conditions.check_open_qty(transfer.in_transit())?;
         state.check_overflow(transfer.to, 0, total)?;
-        let (change, expected_at) =
-            (signed(total) - signed(transfer.qty), expected_at.unwrap_or(transfer.expected_at()));
+        let change = signed(total) - signed(transfer.qty);
+        let expected_at = expected_at.unwrap_or(transfer.expected_at());
         state.book_transfer(step, cx.by, transfer.id, transfer.to, MovementKind::Expected, change);
         Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
             (transfer.qty, transfer.status, transfer.ended_at) = (total, TransferStatus::Shipped, None);

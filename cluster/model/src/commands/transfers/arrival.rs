@@ -10,6 +10,7 @@ use crate::{
 };
 
 impl Inventory {
+    /// Books the arrival of `qty` units, or of all in transit, and ends the transfer once none remain. More needs `allow_excess`.
     pub(crate) fn receive_transfer(
         &mut self,
         step: &mut Step,
@@ -45,7 +46,8 @@ impl Inventory {
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
 
-    /// Books the arrival of `qty` units, which is more than is in transit. No store has booked the excess out, so it is a receipt.
+    /// Books the arrival of `qty` units, which is more than is in transit. No store has sent the excess, so it is booked as `Received`: 12
+    /// arriving on a transfer of 10 is a `TransferIn` of 10 and a `Received` of 2.
     fn receive_with_excess(
         &mut self,
         step: &mut Step,
@@ -79,14 +81,13 @@ impl Inventory {
         }))
     }
 
-    /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
+    /// Refuses an arrival of `qty` units that would overflow a total of `row`, including its blocked total if the goods travel blocked.
     pub(super) fn check_arrival(&self, ix: TransferSlot, row: RowSlot, qty: u64) -> Result<(), Refusal> {
         self.check_bookable(row, MovementKind::TransferIn, signed(qty))?;
         self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
     }
 
-    /// If the goods of transfer `ix` travel blocked, puts those that arrive on a row into a new block. Called before their arrival is
-    /// booked, no movement shows them as available.
+    /// If transfer `ix` has blocked goods, blocks the arriving `units`. Call it before booking them, so they never show as available.
     pub(crate) fn block_arrival(
         &mut self,
         step: &mut Step,
@@ -102,6 +103,8 @@ impl Inventory {
         });
     }
 
+    /// Creates the block for goods that are about to arrive, and returns its id. The id derives from the arrival's movement, which follows
+    /// the block's own movement and is therefore two sequence numbers ahead.
     pub(super) fn block_units(
         &mut self,
         step: &mut Step,
@@ -117,7 +120,7 @@ impl Inventory {
     }
 }
 
-/// The id of the block for the goods that arrive with movement `seq`. A reversal derives it again.
+/// Derives the block id for goods that arrive with movement `seq`, so that a reversal can find it. `attempt` skips ids in use.
 pub fn arrival_block(transfer: TransferId, seq: Seq, attempt: u64) -> HoldId {
     let hash = xxh3_128(&codec::encode(&(transfer, seq, attempt)));
     HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid())

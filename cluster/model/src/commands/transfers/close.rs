@@ -46,7 +46,7 @@ impl<'a> Handler<'a> for CloseTransfer<'a> {
         let (to, rest) = (transfer.to, transfer.in_transit());
         self.conditions.check_open_qty(rest)?;
         if transfer.is_delivery() {
-            // The goods never entered the chain, so none are lost.
+            // A supplier's goods were never in stock, so no loss is booked.
             state.book_transfer(step, by, id, to, MovementKind::Expected, -signed(rest));
             return Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
                 transfer.shortfall += rest;

@@ -1,4 +1,4 @@
-//! The rules for transfers between stores and for expected deliveries.
+//! Transfers between stores, and expected deliveries from suppliers. A delivery is stored as a transfer whose source is its destination.
 
 pub mod amend;
 pub mod arrival;

@@ -14,7 +14,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// Reserves the units of a shipment, creates its request and returns that one's slot.
+    /// Creates a transfer request, with a hold that reserves its units in the `source` store. Returns the request's slot.
     pub(super) fn request_transfer(
         &mut self,
         step: &mut Step,
@@ -34,9 +34,9 @@ impl Inventory {
         self.check_sendable(step, from, qty)?;
 
         let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
-        let (row, cause) =
-            (self.kept_row(step, by, from), Cause::Hold { hold, expires_at: None, order: None });
-        self.book(step, of_request(by), row, (MovementKind::Reserved, signed(qty), cause));
+        let row = self.kept_row(step, by, from);
+        let cause = Cause::Hold { hold, expires_at: None, order: None };
+        self.book(step, with_request_code(by), row, (MovementKind::Reserved, signed(qty), cause));
         let (seq, content) = (self.clock.last_seq, self.content(&shipment));
         let line =
             HoldLine { row: from, requested: qty, granted: qty, reserved: qty, confirmed: 0, released: 0 };
@@ -79,6 +79,7 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
+    /// Releases the hold that reserves a request's units in its source store.
     pub(super) fn release_request(
         &mut self,
         step: &mut Step,
@@ -86,11 +87,11 @@ impl Inventory {
         hold: HoldId,
     ) -> Result<(), Refusal> {
         let ix = self.holds.find(hold).expect("an open request has its hold");
-        self.release_parts(step, of_request(by), ix, None, EndedBy::Release).map(drop)
+        self.release_parts(step, with_request_code(by), ix, None, EndedBy::Release).map(drop)
     }
 }
 
-/// Tells readers of the ledger that a hold's movement is no customer's.
-const fn of_request(by: Attribution<'_>) -> Attribution<'_> {
+/// Adds the reason code by which ledger readers tell a transfer request's hold from a customer's.
+const fn with_request_code(by: Attribution<'_>) -> Attribution<'_> {
     Attribution { code: Some(ReasonCode::TransferRequest), ..by }
 }

@@ -12,7 +12,7 @@ use crate::{
     TransferStatus, UtcMillis,
 };
 
-/// How many of the latest blocked transfers to a row one reference finds. It bounds the work of a receipt.
+/// The most blocked transfers that are indexed under one row and reference. It bounds the work of a receipt.
 const MAX_BLOCKED_PER_REFERENCE: usize = 64;
 
 #[derive(Clone, Copy)]
@@ -99,12 +99,12 @@ impl<'a> Handler<'a> for Ship<'a> {
         }
         if !self.at_once {
             if let Some(reference) = by.reference.filter(|_| state.rules().pending_matches) {
-                state.keep_reference(ix, *self, reference, cx.timing);
+                state.index_reference(ix, *self, reference, cx.timing);
             }
             state.annotate_incoming(step, ix);
         } else if let Some(reference) = by.reference.filter(|_| state.rules().filed_reports) {
             // The destination's till may report the arrival too.
-            state.keep_reference(ix, *self, reference, Timing::Decision);
+            state.index_reference(ix, *self, reference, Timing::Decision);
         }
         Ok(Success::applied(ix))
     }
@@ -134,8 +134,8 @@ impl Content for Ship<'_> {
 }
 
 impl Inventory {
-    /// Lets receipts find transfer `ix` by its reference.
-    fn keep_reference(
+    /// Stores the `reference` on transfer `ix` and indexes it, so that a receipt with the same reference is matched to the transfer.
+    fn index_reference(
         &mut self,
         ix: TransferSlot,
         shipment: Ship<'_>,
@@ -143,14 +143,14 @@ impl Inventory {
         timing: Timing,
     ) {
         self.change_transfer(ix, |transfer| transfer.tagged.reference = Some(reference.clone()));
-        // A supplier's delivery may well be announced after it has arrived.
+        // Only a store's shipment has a departure time. A supplier's delivery may be announced after it has arrived.
         if shipment.from.is_some() {
             self.note_departure(shipment.id, timing);
         }
         self.index_blocked_transfer(ix);
     }
 
-    /// Remembers when the goods of a transfer left, so that no earlier receipt is taken for their arrival.
+    /// Stores the stated time at which a transfer's goods left, so that no earlier receipt is matched to it. A future time is ignored.
     pub(super) fn note_departure(&mut self, transfer: TransferId, timing: Timing) {
         if let Timing::Fact { occurred_at } = timing
             && occurred_at <= self.clock.utc().0
@@ -161,7 +161,7 @@ impl Inventory {
         }
     }
 
-    /// Blocked goods are not incoming, so a receipt cannot find their transfer through its row.
+    /// Indexes a transfer of blocked goods by destination and reference. They are not incoming, so a receipt cannot find it by its row.
     pub(crate) fn index_blocked_transfer(&mut self, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         if let (Some(_), Some(reference)) = (transfer.blocked(), &transfer.tagged.reference) {
@@ -206,11 +206,12 @@ impl Inventory {
         shipment @ Ship { id, item, qty, at_once, .. }: Ship<'_>,
         timing: Timing,
     ) -> Result<TransferSlot, Refusal> {
-        let (names, content) =
-            ([source, shipment.to].map(|store| RowName { store, item }), self.content(&shipment));
+        let names = [source, shipment.to].map(|store| RowName { store, item });
+        let content = self.content(&shipment);
         let (from, to) = self.rows_of_route(names, timing.is_fact())?;
         let line = Line { store: source.clone(), item: item.clone(), qty };
-        let (units, qty) = ([MergedLine { line: &line, qty: qty.get() }], qty.get());
+        let qty = qty.get();
+        let units = [MergedLine { line: &line, qty }];
         let block =
             shipment.from_block.map(|block| self.shipped_block(timing, block, from, &units)).transpose()?;
         if block.is_none() && !timing.is_fact() {
@@ -228,7 +229,7 @@ impl Inventory {
         );
         self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let shipped_seq = self.clock.last_seq;
-        // The block lets go after the units have left, so that no movement shows them as available.
+        // Release the block after the units have left, so that no movement shows them as available.
         let mut blocked = match block {
             Some((ix, goods)) => {
                 self.release_parts(step, by, ix, Some(&units), EndedBy::Release).map(|_| Some(goods))?
@@ -254,7 +255,7 @@ impl Inventory {
         Ok(self.add_transfer(transfer))
     }
 
-    /// Checks that a block has the units that a transfer takes from `row`. Returns the block's slot and the transfer's goods.
+    /// Checks that block `id` is open and has the `units` to ship from `row`. Returns its slot, and the transfer's record of the goods.
     fn shipped_block(
         &self,
         timing: Timing,
@@ -268,7 +269,7 @@ impl Inventory {
         let reason = reason.cloned().ok_or(Refusal::NotABlock { hold: id })?;
         self.check_open(ix)?;
         self.parts(ix, Some(units), |line| line.reserved)?;
-        // More can be blocked than there is.
+        // A block can exceed the stock on hand, for example after a count.
         let (on_hand, requested) = (self.rows.get(row).on_hand(), units[0].qty);
         if !timing.is_fact() && on_hand < signed(requested) {
             let line = ShortLine { row: self.row_key(row), requested, available: on_hand.max(0) };
@@ -277,13 +278,15 @@ impl Inventory {
         Ok((ix, BlockedGoods { from: id, reason, arrived_in: None }))
     }
 
+    /// Whether a shipment may create the missing destination row `to`. It never does for an untracked item.
     fn shipment_creates_row(&self, to: RowName<'_>) -> bool {
         self.rules().shipments_create_rows
             && self.fact_creates_row(to.store, to.item)
             && !self.catalog.tags(to.item).untracked
     }
 
-    /// The source and destination rows. The destination may have none yet, if the goods have left already or the catalog has them.
+    /// Looks up the source and destination rows in `names`. The destination is `None` if the caller must create it, which is allowed for a
+    /// fact or if [`Self::shipment_creates_row`]. Only a fact may go to a retired row.
     pub(super) fn rows_of_route(
         &self,
         names: [RowName<'_>; 2],
@@ -308,6 +311,7 @@ impl Inventory {
         Ok((from, Some(to)))
     }
 
+    /// Refuses unless row `from` can send `qty` units. Holds past their deadline are expired here if the shipment needs their units.
     pub(super) fn check_sendable(&mut self, step: &mut Step, from: RowSlot, qty: u64) -> Result<(), Refusal> {
         let fits = |row: &Row| row.sendable() >= signed(qty);
         if fits(self.rows.get(from)) {

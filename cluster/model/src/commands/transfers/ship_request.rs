@@ -1,5 +1,4 @@
-//! Ships the units of a requested transfer, and frees those that it leaves. Goods that have left are booked even if the request was
-//! cancelled in the meantime.
+//! Ships a requested transfer, and frees any units left behind. A shipment reported as a fact is booked even after a cancellation.
 
 use super::transit::conflict;
 use crate::commands::booking::book::out_of_range;
@@ -52,7 +51,8 @@ impl<'a> Handler<'a> for ShipRequest {
         let ix = cx.transfer(self.transfer)?;
         let timing = cx.timing;
         let request @ &Transfer { id, from, to, .. } = state.transfers.get(ix);
-        let (is_open, reference) = (request.ended_at.is_none(), request.tagged.reference.clone());
+        let is_open = request.ended_at.is_none();
+        let reference = request.tagged.reference.clone();
         let requested =
             request.tagged.requested.filter(|_| request.is_request() && (is_open || timing.is_fact()));
         let requested = requested.ok_or_else(|| conflict(request))?;
@@ -84,7 +84,7 @@ impl<'a> Handler<'a> for ShipRequest {
         if reference.is_some() {
             state.note_departure(id, timing);
         }
-        // The hold lets go after the units have left, so that no movement shows them as available.
+        // Release the hold after the units have left, so that no movement shows them as available.
         if is_open {
             state.release_request(step, by, id.request_hold())?;
         }
@@ -93,7 +93,8 @@ impl<'a> Handler<'a> for ShipRequest {
 }
 
 impl Inventory {
-    /// A count may have found fewer units than the request reserves, and those beyond it must be free.
+    /// Refuses to ship `qty` units of a request unless they are on hand and not blocked, since a count may have found fewer than it
+    /// reserves. Any units beyond the `requested` ones must also be unreserved.
     fn check_shippable(
         &mut self,
         step: &mut Step,

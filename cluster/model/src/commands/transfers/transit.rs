@@ -4,11 +4,11 @@ use crate::commands::{Attribution, Step, Success, Timing};
 use crate::tables::{RowSlot, Transfer, TransferSlot};
 use crate::{Cause, Inventory, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
 
-/// A caller whose clock is this far behind has made no mistake.
+/// The tolerated clock skew: how far a report may be dated before its transfer's shipment without being refused.
 const CLOCK_SKEW_MS: u64 = 5 * 60_000;
 
 impl Inventory {
-    /// The time that a transfer keeps of a shipment with `timing`.
+    /// Returns the shipping time to store on a transfer: a fact's stated time, capped at the present, or else the present.
     pub(super) fn shipping_time(&self, timing: Timing) -> Option<UtcMillis> {
         let (now, _) = self.clock.utc();
         self.rules().shipments_dated.then_some(match timing {
@@ -17,12 +17,13 @@ impl Inventory {
         })
     }
 
-    /// When the goods of transfer `ix` left, unless a clock that was ahead has dated that in the future.
+    /// Returns when the goods of transfer `ix` left, or `None` if that is unknown or lies in the future.
     pub(crate) fn shipped_at(&self, ix: TransferSlot) -> Option<UtcMillis> {
         self.transfers.get(ix).tagged.shipped_at.filter(|&time| time <= self.clock.utc().0)
     }
 
-    /// Keeps a request from ending a transit before it began, which would make the goods in transit negative.
+    /// Ensures that a report on transfer `ix` is not dated before its shipment, which would make the goods in transit negative. A time
+    /// within [`CLOCK_SKEW_MS`] is moved up to the shipment's, and an earlier one is refused.
     pub(crate) fn timing_after_shipment(&self, ix: TransferSlot, timing: Timing) -> Result<Timing, Refusal> {
         match (timing, self.shipped_at(ix)) {
             (Timing::Fact { occurred_at }, Some(shipped_at)) if occurred_at < shipped_at => {
@@ -76,8 +77,8 @@ impl Inventory {
         Success::applied(ix)
     }
 
-    /// Follows a movement of the source row with one of the destination row if a merge has reached only one of them, because
-    /// consumers take the incoming item from the movement.
+    /// After a movement on the source row, books an `Expected` movement of 0 on the destination row if the two rows have different items,
+    /// as they do midway through a merge. Feed consumers read the incoming item from the movement.
     pub(super) fn name_incoming_item(&mut self, step: &mut Step, ix: TransferSlot) {
         let Transfer { id, from, to, .. } = *self.transfers.get(ix);
         if self.rows.get(from).item != self.rows.get(to).item {
@@ -105,7 +106,7 @@ impl Inventory {
     }
 }
 
+/// The refusal for a command that the transfer's state does not allow.
 pub fn conflict(transfer: &Transfer) -> Refusal {
-    let (id, state, received) = (transfer.id, transfer.status, transfer.received);
-    Refusal::TransferConflict { transfer: id, state, received }
+    Refusal::TransferConflict { transfer: transfer.id, state: transfer.status, received: transfer.received }
 }
