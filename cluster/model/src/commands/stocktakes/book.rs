@@ -1,7 +1,6 @@
 //! Books the counts of a stocktake, in as many commands as the leader needs.
 //!
-//! Each item's result is stored by the command that books its count. Any leader can therefore resume the posting, and a command that is
-//! proposed twice books nothing twice.
+//! A count and its result are stored together, so any leader can resume the posting, and a repeated command books nothing twice.
 
 use crate::commands::booking::book::out_of_range;
 use crate::commands::rows::facts::Placement;
@@ -36,9 +35,14 @@ impl<'a> Handler<'a> for BookCounts<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, _: &Context<'_>) -> Decision {
-        let counts = self.counts;
-        let id = self.id;
-        state.change_stocktake(id, |state| {
+        state.change_stocktake(self.id, |state| self.book_all(state, step))
+    }
+}
+
+impl BookCounts<'_> {
+    /// Books each count that is posted and has no result yet, stores its result, and adds the movements to the stocktake's run.
+    fn book_all(&self, state: &mut Inventory, step: &mut Step) -> super::Changed {
+        let Self { id, counts } = *self;
         let mut header = state.known_stocktake(id)?.header.clone();
         if header.status != StocktakeStatus::Posting {
             return Err(StocktakeRefusal::Closed(header.status));
@@ -57,10 +61,11 @@ impl<'a> Handler<'a> for BookCounts<'a> {
             if !state.is_part_of_posting(stocktake, item) || stocktake.current_result(item).is_some() {
                 continue;
             }
-            let (name, planned) =
-                (RowName { store: &header.store, item }, PlannedCount::of(stocktake, item, state.rules()));
-            let (late, earlier) = (stocktake.late().get(item).copied(), stocktake.result(item));
-            // A late tally may have dated the count anew since the look-up.
+            let name = RowName { store: &header.store, item };
+            let planned = PlannedCount::of(stocktake, item, state.rules());
+            let late = stocktake.late().get(item).copied();
+            let earlier = stocktake.result(item);
+            // A late tally may have changed the count's time since the look-up, which is then stale.
             if late.is_some()
                 && matches!(lookup, CountLookup::Past(past) if past.time != CountTime::Stated(planned.occurred.at))
             {
@@ -77,7 +82,7 @@ impl<'a> Handler<'a> for BookCounts<'a> {
             }
             if let Some(CountResult::Booked { variance: first, .. }) = earlier {
                 header.booked_items -= 1;
-                // The line shows what the stocktake has done in all.
+                // The item is booked a second time, and its result shows the total variance of both bookings.
                 if let CountResult::Booked { expected, variance, .. } = &mut result {
                     (*expected, *variance) = (expected.saturating_sub(first), variance.saturating_add(first));
                 }
@@ -88,25 +93,22 @@ impl<'a> Handler<'a> for BookCounts<'a> {
             state.stocktakes.put(id, StocktakeRecord::Result(item.clone(), result));
         }
         state.put_header(header);
-        state.add_to_run(
-            step,
-            first,
-            state.rules().linked_movements.then(|| RunId::from_uuid(id.uuid())),
-            false,
-        );
+        let run = state.rules().linked_movements.then(|| RunId::from_uuid(id.uuid()));
+        state.add_to_run(step, first, run, false);
         Ok(true)
-})
     }
 }
 
 impl Inventory {
-    /// Whether a supervisor has asked for the item's count to be booked.
+    /// Whether posting books a count for `item`: it was tallied, or uncounted items are set to zero, and no late tally has it held.
     pub(super) fn is_part_of_posting(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
         let zeroes = stocktake.header.uncounted == Some(Uncounted::Zero);
         stocktake.late_stage(item) != LateStage::Held
             && (stocktake.is_counted(item) || (zeroes && self.has_line(stocktake, item)))
     }
 
+    /// Books one item's count as of the time when it was taken, so that later movements still apply: a count of 10 followed by a sale of 2
+    /// leaves 8 on hand. The result is `Superseded` if the row has a later count. `StaleLookup` asks the leader to look up again.
     fn book_planned(
         &mut self,
         step: &mut Step,
@@ -138,7 +140,7 @@ impl Inventory {
             if self.rules().superseded_tallies_rechecked && past.history != RowHistory::Skipped {
                 return Err(Refusal::StaleLookup);
             }
-            // It changes nothing now, and takes effect if the later count is withdrawn.
+            // Record the count although it changes nothing, because it takes effect if the later count is withdrawn.
             if self.rules().superseded_tallies_recorded {
                 let counted = planned.tallied.unwrap_or(0);
                 self.book_count(step, by, ix, &count_of(counted), counted, as_of_seq)?;

@@ -26,9 +26,8 @@ impl<'a> Handler<'a> for CancelStocktake {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
-        let id = self.id;
-        state.change_stocktake(id, |state| {
-            let header = state.known_stocktake(id)?.header.clone();
+        state.change_stocktake(self.id, |state| {
+            let header = state.known_stocktake(self.id)?.header.clone();
             check_open(&header)?;
             state.end_stocktake(header, StocktakeStatus::Cancelled);
             Ok(true)

@@ -17,9 +17,8 @@ impl<'a> Handler<'a> for FinishPosting {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
-        let id = self.id;
-        state.change_stocktake(id, |state| {
-            let stocktake = state.known_stocktake(id)?;
+        state.change_stocktake(self.id, |state| {
+            let stocktake = state.known_stocktake(self.id)?;
             let header = stocktake.header.clone();
             if header.status != StocktakeStatus::Posting {
                 return Err(StocktakeRefusal::Closed(header.status));

@@ -1,6 +1,7 @@
-//! The life of a stocktake: it is opened, takes tallies, and is posted or cancelled.
+//! A stocktake counts a store's stock. It is opened, takes tallies, and is then posted or cancelled.
 //!
-//! Only `book` moves stock or writes to the ledger.
+//! A *tally* is one counter's quantity of an item, and an item's tallies make up its *count*. *Posting* books the counts, which only `book`
+//! does. A stocktake is stored as a *header* with its status and totals, and as *lines*: its items, tallies and results.
 
 pub mod book;
 pub mod cancel;
@@ -30,8 +31,8 @@ impl Inventory {
         self.put_header(StocktakeView { status, ended_at: Some(self.clock.utc().0), ..header });
     }
 
-    /// Makes space for `records` more by removing the lines of ended stocktakes, oldest first. Their headers stay, so that a retry
-    /// cannot open and post them again. If that would not be enough, it removes nothing.
+    /// Makes space for `records` more by removing the lines of ended stocktakes, oldest first. Their headers stay, so that a retry cannot
+    /// open and post them again. If that would not free enough, it refuses and removes nothing.
     fn make_space(&mut self, records: usize) -> Result<(), StocktakeRefusal> {
         let mut excess =
             (self.stocktakes.line_records() + records).saturating_sub(self.caps().stocktake_records);
@@ -53,7 +54,8 @@ impl Inventory {
         Ok(())
     }
 
-    /// Frees the lines of one expired stocktake. Openings alone would take months to free those of a count in every store.
+    /// Removes the lines of the oldest ended stocktake if the table is large and their retention has passed. Opening a stocktake also
+    /// removes old ones, but that alone would take months after a count in every store.
     #[inline]
     pub(crate) fn sweep_stocktakes(&mut self) {
         if self.stocktakes.line_records() > MAX_STOCKTAKE_RECORDS
@@ -74,7 +76,8 @@ impl Inventory {
         }
     }
 
-    /// Whether a store may get a row for the item. Goods can turn up in any store, but an id that nobody knows is a mistake.
+    /// Whether `item` may be counted: some store has a row for it, or the catalog lists it as tracked and neither a kit nor merged. Goods
+    /// can turn up in any store, but an unknown id is a mistake.
     fn can_be_stocked(&self, item: &ItemId) -> bool {
         self.has_rows(item)
             || self.catalog.get(item).is_some_and(|entry| {
@@ -133,7 +136,7 @@ pub fn check_open(header: &StocktakeView) -> Result<(), StocktakeRefusal> {
     if header.status == StocktakeStatus::Open { Ok(()) } else { Err(StocktakeRefusal::Closed(header.status)) }
 }
 
-/// The work of changing `records` of stocktake `id`. Its first change after a snapshot also copies references to all of its records.
+/// Estimates the work of changing `records` of stocktake `id`. Its first change after a snapshot also copies a reference to each record.
 fn stocktake_work(scale: &Scale<'_>, id: StocktakeId, records: usize) -> Work {
     let known = scale.state().stocktakes.get(id).map_or(0, Stocktake::line_records);
     scale.once().plus(records as u64 * STOCKTAKE_RECORD + (known as u64 * SHARED).min(BUDGET / 4))

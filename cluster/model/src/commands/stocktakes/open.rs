@@ -62,9 +62,9 @@ impl OpenStocktake<'_> {
         crate::tables::digest::hash(DigestKind::Stocktake, &stated) ^ u128::from(self.is_blind)
     }
 
+    /// Checks the scope and the limits, and stores the new stocktake. A category is resolved to the items that the store stocks now.
     fn open(&self, state: &mut Inventory, actor: Option<&Actor>) -> Changed {
         let Self { id, store, scope, is_blind, .. } = *self;
-
         let category = if let StocktakeScope::Category(name) = scope { Some(name) } else { None };
         let in_category =
             category.map(|name| state.stocked_in_category(store, name, MAX_STOCKTAKE_ITEMS + 1));

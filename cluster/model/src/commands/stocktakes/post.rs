@@ -29,9 +29,8 @@ impl<'a> Handler<'a> for PostStocktake {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
         state.check_stocktake_version(self.id, self.if_version)?;
-        let id = self.id;
-        state.change_stocktake(id, |state| {
-            let header = state.known_stocktake(id)?.header.clone();
+        state.change_stocktake(self.id, |state| {
+            let header = state.known_stocktake(self.id)?.header.clone();
             check_open(&header)?;
             let (status, posted_by) = (StocktakeStatus::Posting, cx.by.actor.cloned());
             state.put_header(StocktakeView { status, uncounted: Some(self.uncounted), posted_by, ..header });

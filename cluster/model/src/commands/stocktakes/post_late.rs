@@ -24,11 +24,9 @@ impl<'a> Handler<'a> for PostLateTallies {
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
-        // Without held items it changes nothing, as on a retry.
-        state.check_stocktake_version(
-            self.id,
-            self.if_version.filter(|_| state.held_stocktake_items(self.id) > 0),
-        )?;
+        // Without held items the command changes nothing, so skip the version check and let a retry succeed.
+        let if_version = self.if_version.filter(|_| state.held_stocktake_items(self.id) > 0);
+        state.check_stocktake_version(self.id, if_version)?;
         let id = self.id;
         state.change_stocktake(id, |state| {
             let stocktake = state.known_stocktake(id)?;

@@ -1,4 +1,4 @@
-//! Records how far a counter is. It has no effect once the stocktake is no longer open.
+//! Records the progress that a person who counts has reported. It has no effect once the stocktake is no longer open.
 
 use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
 use crate::tables::stocktakes::StocktakeRecord;
@@ -27,8 +27,7 @@ impl<'a> Handler<'a> for ReportCounter<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
-        let report = self.report;
-        let id = self.id;
+        let Self { id, report } = *self;
         state.change_stocktake(id, |state| {
             let stocktake = state.known_stocktake(id)?;
             let old = stocktake.counters().get(&report.id);

@@ -50,7 +50,8 @@ impl Inventory {
         id: StocktakeId,
         requests: &[TallyRequest],
     ) -> Changed {
-        let (changes, stocktake) = (self.changed_tallies(by, id, requests)?, self.known_stocktake(id)?);
+        let changes = self.changed_tallies(by, id, requests)?;
+        let stocktake = self.known_stocktake(id)?;
         // A retry succeeds even after the stocktake has closed, because its tallies are part of the result.
         if changes.is_empty() {
             return Ok(false);
@@ -61,6 +62,7 @@ impl Inventory {
         self.store_tallies(id, changes)
     }
 
+    /// Validates `requests`, and returns the tallies that they add or change. Retries and outdated revisions are left out.
     pub(super) fn changed_tallies(
         &self,
         by: Attribution<'_>,
@@ -85,6 +87,7 @@ impl Inventory {
         Ok(changes)
     }
 
+    /// Stores validated tallies, and updates the header's numbers of tallies and of counted items.
     pub(super) fn store_tallies(&mut self, id: StocktakeId, changes: Changes) -> Changed {
         let mut header = self.known_stocktake(id)?.header.clone();
         for (item, tally) in changes.into_values() {
@@ -109,7 +112,8 @@ impl Inventory {
         Ok(true)
     }
 
-    /// The tally that `request` stores in place of `old`, or `None` if the request is a retry.
+    /// Returns the tally that `request` stores in place of `old`, or `None` if it changes nothing or has an older revision. A correction
+    /// keeps the time of `old` unless it states a new one, and a time in the future is replaced by the present.
     fn changed_tally(
         &self,
         by: Attribution<'_>,
@@ -120,11 +124,8 @@ impl Inventory {
         if old.is_some_and(|(_, old)| old.revision > request.revision) {
             return Ok(None);
         }
-        let (item, qty) = self.tallied_units(
-            stocktake,
-            request,
-            request.occurred_at.or(old.map(|(_, old)| old.occurred.at)),
-        )?;
+        let at = request.occurred_at.or(old.map(|(_, old)| old.occurred.at));
+        let (item, qty) = self.tallied_units(stocktake, request, at)?;
         if let Some((other, _)) =
             old.filter(|(other, old)| **other != item && old.revision == request.revision)
         {
@@ -149,7 +150,7 @@ impl Inventory {
         Ok((old != Some((&item, &tally))).then(|| (item, Tally { by: by.actor.cloned(), ..tally })))
     }
 
-    /// The item that a tally names, and its quantity in units of that item.
+    /// Resolves a tally's id or code, as of time `at`, to an item in the stocktake's scope and a quantity in that item's units.
     fn tallied_units(
         &self,
         stocktake: &Stocktake,

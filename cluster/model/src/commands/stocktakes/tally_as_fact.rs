@@ -1,7 +1,7 @@
-//! Tallies that arrive after their stocktake was posted or cancelled, as from a phone that was offline.
+//! Adds tallies even if their stocktake has been posted or cancelled, as when they come from a phone that was offline.
 //!
-//! They are stored, and raise a notice. Units that add to a posted count are booked by posting that item again. Any other change is
-//! held for a supervisor, because staff could otherwise empty a store through a stocktake that has been reviewed already.
+//! Such *late* tallies are stored, and raise a notice. If they raise a posted count, that item is posted again. Any other change is held
+//! for a supervisor, because staff could otherwise empty a store through a stocktake that has already been reviewed.
 
 use std::collections::BTreeSet;
 
@@ -51,8 +51,7 @@ impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
-        let requests = self.tallies;
-        let id = self.id;
+        let Self { id, tallies: requests } = *self;
         state.change_stocktake(id, |state| {
             let stocktake = state.known_stocktake(id)?;
             let status = stocktake.header.status;
@@ -65,16 +64,15 @@ impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
             }
             let mut items = BTreeSet::new();
             for (tally_id, (item, tally)) in changes.iter().filter(|_| status != StocktakeStatus::Cancelled) {
-                items.extend(
-                    stocktake.tally(tally_id).filter(|(_, old)| !old.withdrawn).map(|(item, _)| item),
-                );
+                let replaced = stocktake.tally(tally_id).filter(|(_, old)| !old.withdrawn);
+                items.extend(replaced.map(|(item, _)| item));
                 items.extend((!tally.withdrawn).then(|| item.clone()));
             }
             let new_items = items.iter().filter(|item| !stocktake.late().contains_key(*item)).count();
             if stocktake.late().len() + new_items > MAX_LATE_ITEMS {
                 return Err(StocktakeRefusal::Limit(StocktakeLimit::LateItems));
             }
-            // Making space could remove the lines of this very stocktake.
+            // Do not call `make_space`, which could remove the lines of this stocktake.
             let added = check_limits(stocktake, &changes)? + new_items;
             if state.stocktakes.line_records() + added > state.caps().stocktake_records {
                 return Err(StocktakeRefusal::Limit(StocktakeLimit::Records));
@@ -92,9 +90,8 @@ impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
                     Some(_) => LateStage::Held,
                 };
                 is_any_due |= stage == LateStage::Due;
-                state
-                    .stocktakes
-                    .put(id, StocktakeRecord::Late(item, LateItem { stage, earlier_count: earlier.booked }));
+                let late = LateItem { stage, earlier_count: earlier.booked };
+                state.stocktakes.put(id, StocktakeRecord::Late(item, late));
             }
             let stocktake = state.known_stocktake(id)?;
             step.notices.push(notice(stocktake));
@@ -107,6 +104,7 @@ impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
 }
 
 impl Inventory {
+    /// Captures an item's count before late tallies are stored, so that the caller can tell whether they add to a posted count.
     fn earlier_count(&self, step: &Step, stocktake: &Stocktake, item: &ItemId) -> EarlierCount {
         let planned = PlannedCount::of(stocktake, item, self.rules());
         let earlier = stocktake.late().get(item).and_then(|late| late.earlier_count);
@@ -121,12 +119,13 @@ impl Inventory {
         EarlierCount { posted_units: is_posted.then_some(planned.tallied.unwrap_or(0)), booked }
     }
 
+    /// Sets the stocktake's status back to `Posting`, so that the leader books the counts that have become due.
     pub(super) fn resume_posting(&mut self, header: StocktakeView) {
         self.put_header(StocktakeView { status: StocktakeStatus::Posting, ended_at: None, ..header });
     }
 }
 
-/// A stocktake has one notice, whose reason follows its latest tallies.
+/// Builds the notice about a stocktake's late tallies. Its id is fixed, so a stocktake has one notice, which shows the latest state.
 fn notice(stocktake: &Stocktake) -> Notice {
     let StocktakeView { id, status, store, .. } = &stocktake.header;
     let text = if *status == StocktakeStatus::Cancelled {
