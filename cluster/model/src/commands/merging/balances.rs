@@ -1,7 +1,8 @@
 //! Decides what a store with rows of both items has after a merge, and previews that.
 //!
-//! A target's balance includes the old row's goods as of its *baseline*: its latest count, or else its opening stock. The state has no
-//! ledger from which to add what has moved under the old id since. A merge cannot be undone, so it is refused in case of doubt.
+//! `Add` sums the two balances. `Keep` keeps only the target's, which is right if its *baseline* (its latest count, or else its opening
+//! stock) already includes the old row's goods. The state has no ledger from which to add what has moved under the old id since then. A
+//! merge cannot be undone, so `Keep` is refused in case of doubt.
 
 use crate::tables::{Row, RowSlot, signed};
 use crate::{CountTime, Inventory, ItemId, Merge, MergeBalances, MergePreview, Refusal, Seq, UtcMillis};
@@ -19,6 +20,7 @@ impl Inventory {
         Ok(stores)
     }
 
+    /// Previews one store: the stock on hand of both rows, and the result of `Add` and of `Keep`. The latter is `None` if it is refused.
     fn preview_row(&self, old: RowSlot, into: &ItemId) -> MergePreview {
         let store = self.row_key(old).store;
         let target = self.find_row(&store, &self.stocked_as(&store, into));
@@ -34,7 +36,8 @@ impl Inventory {
         MergePreview { store, on_hand, into_on_hand, after_add, after_keep }
     }
 
-    /// How one store's rows are merged, or `None` if the target must be counted there first.
+    /// Decides how one store's two balances are merged. `Add` is always granted, and `Keep` if the target includes the old row's goods.
+    /// `Keep` becomes `Add` if the target has no baseline and has only lost units. `None` means that it must be counted first.
     pub(super) fn balances_for(
         &self,
         requested: MergeBalances,
@@ -45,7 +48,7 @@ impl Inventory {
             return Some(requested);
         }
         let row = self.rows.get(target);
-        // A row that a fact or a delivery has created opens with 0 too, but has a further movement.
+        // An opening stock of 0 is a baseline only on an untouched row, because a row that a fact or a delivery creates opens with 0 too.
         let has_baseline = self.latest_count(target).is_some() || row.opening.get() > 0 || is_untouched(row);
         if has_baseline {
             return self.baseline_includes(old, target).then_some(MergeBalances::Keep);
@@ -58,7 +61,7 @@ impl Inventory {
         (row.on_hand() == self.rows.get(old).on_hand()).then_some(MergeBalances::Keep)
     }
 
-    /// Whether the row `old` shows no sign that goods have moved after the baseline of `target`.
+    /// Whether the baseline of `target` still includes the goods of row `old`, because `old` shows no sign of goods moving after it.
     fn baseline_includes(&self, old: RowSlot, target: RowSlot) -> bool {
         let old_row = self.rows.get(old);
         let target_row = self.rows.get(target);

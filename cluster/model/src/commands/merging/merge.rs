@@ -1,4 +1,4 @@
-//! Takes the next step of a merge.
+//! Applies one step of a merge: makes the item an alias of its target, and moves as many of its rows as one log entry allows.
 
 use crate::commands::{
     Context, Decision, Handler, OutcomeRef, RESERVATION, Retry, Scale, Sequel, Step, Success, Work, retry_if,
@@ -33,7 +33,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
-        // No entry has room for two steps.
+        // This is large enough that no log entry takes two steps.
         scale.once().plus(MAX_MERGED_RECORDS as u64 * 3 * RESERVATION)
     }
 
@@ -49,10 +49,8 @@ impl<'a> Handler<'a> for MergeItem<'a> {
         let Self { merge, if_version } = *self;
         let (mut alias, mut target) = state.merged_entries(merge)?;
         // The first step changes the entry, so the condition applies only to that step.
-        state.check_entry_version(
-            &merge.item,
-            if_version.filter(|_| state.merged_into(&merge.item).is_none()),
-        )?;
+        let if_version = if_version.filter(|_| state.merged_into(&merge.item).is_none());
+        state.check_entry_version(&merge.item, if_version)?;
         state.check_not_being_counted(&alias.item, &target.item)?;
         let (mut records, mut receipts) = (0, Vec::new());
         for planned in state.plan_rows(merge)?.iter().take(merge.max_stores.max(1).into()) {
@@ -63,7 +61,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
             state.move_row(step, cx.by, planned);
             receipts.extend_from_slice(&planned.receipts);
         }
-        // Until now, codes and kits have had to lead to the old row in the stores that still had it.
+        // Codes and kits move last, because they must lead to the old item while any store still has its row.
         if !state.has_rows(&alias.item) {
             target.codes.append(&mut alias.codes);
             state.replace_component(&alias.item, &target.item);
@@ -71,7 +69,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
         // Before model version 11, a target's own launch ends that of the alias.
         let is_kept =
             |id| target.tagged.launch.as_ref().is_some_and(|launch| launch.ids().any(|kept| kept == id));
-        if let Some(launch) = state.catalog.launches().get(&alias.item).filter(|it| !is_kept(it.id)) {
+        if let Some(launch) = state.catalog.launches().get(&alias.item).filter(|launch| !is_kept(launch.id)) {
             state.end_counters(launch.id);
         }
         for entry in [alias, target] {
@@ -88,7 +86,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
 }
 
 impl Inventory {
-    /// The entries of the alias and of its target, before the codes move.
+    /// Validates a merge against the catalog, and returns the new entries of the alias and its target. The codes are not moved yet.
     pub(super) fn merged_entries(
         &self,
         Merge { item, into, .. }: &Merge,
@@ -137,16 +135,20 @@ impl Inventory {
         Ok((alias, target))
     }
 
-    /// Tallies of the two ids may be of the same goods or of different ones, which only the people who count can tell.
+    /// Refuses a merge while an unfinished stocktake has counted `item`, or covers either id in a store that stocks `item`. Only the people
+    /// who count can tell whether tallies of the two ids are of the same goods.
     fn check_not_being_counted(&self, item: &ItemId, into: &ItemId) -> Result<(), MergeRefusal> {
-        let mut open = self.stocktakes.all().values().filter(|it| it.header.ended_at.is_none());
-        let counting = open.find(|it| {
-            it.is_counted(item)
-                || (self.find_row(&it.header.store, item).is_some() && (it.covers(item) || it.covers(into)))
+        let mut open = self.stocktakes.all().values().filter(|stocktake| stocktake.header.ended_at.is_none());
+        let counting = open.find(|stocktake| {
+            stocktake.is_counted(item)
+                || (self.find_row(&stocktake.header.store, item).is_some()
+                    && (stocktake.covers(item) || stocktake.covers(into)))
         });
-        counting.map_or(Ok(()), |it| Err(MergeRefusal::Stocktake(it.header.store.clone(), it.header.id)))
+        let Some(stocktake) = counting else { return Ok(()) };
+        Err(MergeRefusal::Stocktake(stocktake.header.store.clone(), stocktake.header.id))
     }
 
+    /// Replaces `item` with `into` in up to [`KITS_PER_STEP`] kits. A kit that has both gets the sum of their quantities.
     fn replace_component(&mut self, item: &ItemId, into: &ItemId) {
         for mut kit in Vec::from_iter(self.catalog.kit_entries_with(item).take(KITS_PER_STEP)) {
             let replaced = kit.components.extract_if(.., |(part, _)| part == item || part == into);

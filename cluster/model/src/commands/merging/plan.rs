@@ -9,7 +9,7 @@ use crate::tables::holds::HoldSortKey;
 use crate::tables::{HoldSlot, IndexKey, RowSlot, TransferSlot};
 use crate::{Inventory, MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};
 
-/// Changing a record hashes all of its lines. This many cost as much as its movements.
+/// Changing a hold or an order hashes all of its lines. This many lines cost as much as moving one record.
 const LINES_PER_RECORD: usize = 8;
 
 /// A row that can be moved.
@@ -23,11 +23,12 @@ pub struct PlannedRow {
     pub transfers: Vec<TransferSlot>,
     /// The ids of the receipts that wait for a delivery with their reference.
     pub receipts: Vec<u128>,
-    /// What they count against [`MAX_MERGED_RECORDS`].
+    /// The cost of moving those holds, transfers and receipts, which counts against [`MAX_MERGED_RECORDS`].
     pub weight: usize,
 }
 
 impl Inventory {
+    /// Plans the move of every remaining row of the merged item, and refuses if any of them cannot be moved.
     pub(super) fn plan_rows(&mut self, merge: &Merge) -> Result<Vec<PlannedRow>, Refusal> {
         // The lists must include the holds and transfers of the current entry.
         self.update_lists();
@@ -37,6 +38,7 @@ impl Inventory {
         rows.map(|old| self.plan_row(merge, old, holds.remove(&old.slot()).unwrap_or_default())).collect()
     }
 
+    /// Plans the move of row `old`. Refuses if the balances conflict, a total would overflow, or it has too many records for one step.
     fn plan_row(&self, merge: &Merge, old: LiveRow, holds: Vec<HoldSlot>) -> Result<PlannedRow, Refusal> {
         let store = self.row_key(old.slot()).store;
         let waiting = self.recent.events_under(IndexKey::unannounced(&store, &merge.item));
@@ -69,7 +71,7 @@ impl Inventory {
         Ok(PlannedRow { old, target, balances, holds, transfers, receipts, weight })
     }
 
-    /// Carts are not indexed by row, which keeps reserving cheap. They are searched only until every reserved unit is found.
+    /// Returns the open holds on each of `rows`. Carts have no index by row, so it scans them until every reserved unit is found.
     fn open_holds_on(&self, rows: &[RowSlot]) -> BTreeMap<RowSlot, Vec<HoldSlot>> {
         let mut found = map_of(rows.iter().map(|&row| (row, Vec::from_iter(self.indexed_holds_on(row)))));
         let mut missing = 0;
@@ -93,6 +95,7 @@ impl Inventory {
         found
     }
 
+    /// The cost of moving a hold, in records: 1, plus a share for the lines of the hold and of its order's history.
     fn weight_of_hold(&self, ix: HoldSlot) -> usize {
         let recorded = self.order_with_hold(ix).map_or(0, |order| self.orders.get(order).recorded_lines());
         1 + (self.holds.get(ix).lines.len() + recorded) / LINES_PER_RECORD

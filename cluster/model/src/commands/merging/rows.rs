@@ -1,5 +1,5 @@
-//! Moves one store's row onto the target's, and removes it. It books only released kinds of movement, so every reader of the feed
-//! can follow. The goods leave first and arrive last, so no movement shows claimed units as available.
+//! Moves one store's row onto the target's, and removes it. It uses only movement kinds that released clients know, so every feed consumer
+//! can follow. The stock leaves first and arrives last, so no movement shows reserved units as available.
 
 use super::plan::PlannedRow;
 use crate::commands::booking::live_row::LiveRow;
@@ -13,10 +13,12 @@ use crate::{
     ReasonCode, RowKey, Seq,
 };
 
-/// The most rows merged into one whose ended deliveries a receipt finds.
+/// The most merged rows that a target row remembers, so that a receipt can find their ended deliveries.
 const MAX_MERGED_ROWS: usize = 4;
 
 impl Inventory {
+    /// Merges one store's row into the target's: books its stock out, moves its holds and transfers, books the stock in unless the target
+    /// keeps its own balance, and removes the old row. The target's row is created if necessary.
     pub(super) fn move_row(&mut self, step: &mut Step, by: Attribution<'_>, planned: &PlannedRow) {
         let PlannedRow { old, ref target, balances, .. } = *planned;
         let RowKey { store, item } = self.row_key(old.slot());
@@ -26,7 +28,8 @@ impl Inventory {
         for row in [Some(old), self.find_live_row(&store, &target.item)].into_iter().flatten() {
             self.materialise_latest(step, row);
         }
-        let (on_hand, crossings) = (self.rows.get(old.slot()).on_hand(), step.crossings.len());
+        let on_hand = self.rows.get(old.slot()).on_hand();
+        let first_crossing = step.crossings.len();
         let mut preordered = self.extras.get(old.slot()).preordered;
 
         self.book(step, by, old, (MovementKind::Adjusted, -on_hand, Cause::Row));
@@ -36,9 +39,8 @@ impl Inventory {
             self.find_row(&store, &target.item).is_some(),
             "the plan has decided what becomes of two balances"
         );
-        let new = self
-            .find_live_row(&store, &target.item)
-            .unwrap_or_else(|| self.continue_row(step, by, old, target));
+        let existing = self.find_live_row(&store, &target.item);
+        let new = existing.unwrap_or_else(|| self.create_successor(step, by, old, target));
         preordered += self.extras.get(new.slot()).preordered;
         let reserved = self.rows.get(old.slot()).reserved + self.rows.get(new.slot()).reserved;
         planned.holds.iter().for_each(|&ix| self.move_hold(step, by, ix, old, new));
@@ -69,14 +71,14 @@ impl Inventory {
             balances,
         };
         self.recent_mut().merges().set((&store, &item), merged);
-        self.keep_merged_row(old.slot(), new.slot());
+        self.remember_merged_row(old.slot(), new.slot());
         self.retire_row(step, by, old, true).expect("the row is empty");
-        // The old item has not sold out.
+        // Drop the old row's stock signals, because the item has been merged, not sold out.
         let number = self.rows.get(old.slot()).number;
-        step.crossings.extract_if(crossings.., |crossing| crossing.row == number).for_each(drop);
+        step.crossings.extract_if(first_crossing.., |crossing| crossing.row == number).for_each(drop);
     }
 
-    /// Lets a receipt wait for a delivery of the target, which may have been announced already.
+    /// Rewrites the waiting receipt `id` to name the target item, and matches it again, since the target may already expect its delivery.
     pub(super) fn move_receipt(&mut self, step: &mut Step, id: u128) {
         let mut event = self.recent.events().get(id).expect("the plan has found the receipt").clone();
         if let Some(report) = &mut event.report {
@@ -89,7 +91,7 @@ impl Inventory {
     }
 
     /// Creates the target's row with the policy and the history of `old`.
-    fn continue_row(
+    fn create_successor(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -97,16 +99,9 @@ impl Inventory {
         target: &RowKey,
     ) -> LiveRow {
         let row @ &Row { last_seq, retired, .. } = self.rows.get(old.slot());
-        let (policy, settings) = (
-            row.policy(),
-            RowExtra {
-                committed: 0,
-                blocked: 0,
-                preordered: 0,
-                sale_stopped: false,
-                ..self.extras.get(old.slot())
-            },
-        );
+        let policy = row.policy();
+        let extra = self.extras.get(old.slot());
+        let settings = RowExtra { committed: 0, blocked: 0, preordered: 0, sale_stopped: false, ..extra };
         let new = self.create_row(step, by, RowName { store: &target.store, item: &target.item }, 0);
         self.tag_last(step, |tagged| tagged.continues = Some(Seq(last_seq)));
         let names = self.row_names(new.slot());
@@ -123,10 +118,12 @@ impl Inventory {
         new
     }
 
-    /// The hold keeps its id and its deadline, and its order keeps its place in the queue.
+    /// Moves the units of hold `ix` from row `old` to row `new`, by releasing and reserving them again. The hold keeps its id and its
+    /// deadline, and its order keeps its earliest place in the two rows' queues.
     fn move_hold(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, old: LiveRow, new: LiveRow) {
         let (hold, cause) = (self.holds.get(ix), self.cause_of_hold(ix));
-        let (kind, lines) = (hold.kind, [old, new].map(|row| (row.slot(), hold.reserved_on(row.slot()))));
+        let kind = hold.kind;
+        let lines = [old, new].map(|row| (row.slot(), hold.reserved_on(row.slot())));
         let open = lines.into_iter().filter(|&(_, qty)| qty > 0);
         // A reservation always states the whole line, so the units that are on the target already are released too.
         for (row, qty) in open.clone() {
@@ -157,6 +154,8 @@ impl Inventory {
         self.emit_order_event(step, by, order, OrderEventKind::LinesReplaced, None);
     }
 
+    /// Points transfer `ix` at row `new` instead of `old`. If its goods are in transit to that row, books two movements of 0, which tell
+    /// feed consumers that nothing is incoming on the old row and that the goods are incoming on the new one.
     fn move_transfer(
         &mut self,
         step: &mut Step,
@@ -180,7 +179,7 @@ impl Inventory {
     }
 
     /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.
-    fn keep_merged_row(&mut self, old: RowSlot, new: RowSlot) {
+    fn remember_merged_row(&mut self, old: RowSlot, new: RowSlot) {
         if self.rules().filed_reports {
             let mut rows =
                 [&[old], self.recent.merged_rows().list(old), self.recent.merged_rows().list(new)].concat();
