@@ -1,5 +1,6 @@
-//! Estimates the work that a command causes beyond what it names: tracking an event, and settling pending matches.
-//! Their own limits bound it, so it refuses no single command.
+//! Estimates the work that a command causes indirectly. A *report* is a store event or request that says that goods have moved, and its
+//! *document* is the order or transfer that it names. A report that arrives first waits for its document, and is booked again when that
+//! appears. Other limits bound this work, so it can fill an entry but never refuses a single command.
 
 use super::work::{HISTORY, SCANNED};
 use crate::tables::recent::keys::ReferenceMatch;
@@ -18,7 +19,7 @@ const REBOOKED: u64 = 4 * TRACKED;
 const FILED_LINE_BYTES: u64 = 100;
 
 impl Admission<'_> {
-    /// `rows` are those of the command's own lines, and `change` is the work of changing its record once.
+    /// Estimates all indirect work of a command. `rows` counts the rows of its own lines, and `change` is the work of changing its record.
     #[inline]
     pub(super) fn consequent_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
         match command.plain() {
@@ -32,18 +33,20 @@ impl Admission<'_> {
         }
     }
 
-    /// The events and lines that may wait under an index key when the next request is applied.
+    /// Counts the events, and their lines, that may be waiting under `key` when the next request is applied, including those in flight.
     fn waiting_under(&self, key: IndexKey) -> (u64, u64) {
         let known = self.inventory.recent.events_under(key).map(|(_, event)| (1, event.lines() as u64));
-        let admitted = self.pending().filter_map(|it| it.waiting.get(&key).copied());
+        let admitted = self.pending().filter_map(|entry| entry.waiting.get(&key).copied());
         known.chain(admitted).fold((0, 0), |sum, more| (sum.0 + more.0, sum.1 + more.1))
     }
 
+    /// Estimates the work of booking the reports that wait for the document which this command creates or changes.
     fn settling_work(&self, command: &Command, change: u64) -> u64 {
         let inventory = self.inventory;
-        let is_edit = matches!(command.plain(), Command::StoreEvent(it) if matches!(it.kind, StoreEventKind::Substitution { .. }));
+        let is_edit = matches!(command.plain(), Command::StoreEvent(event) if matches!(event.kind, StoreEventKind::Substitution { .. }));
         let is_report = command.event().is_some() && command.voided_event().is_none() && !is_edit;
-        if is_report || (!inventory.recent.has_pending() && self.pending().all(|it| it.waiting.is_empty())) {
+        let is_none_in_flight = || self.pending().all(|entry| entry.waiting.is_empty());
+        if is_report || (!inventory.recent.has_pending() && is_none_in_flight()) {
             return 0;
         }
         let keys = inventory.needed_records(command).map(IndexKey::document);
@@ -54,7 +57,8 @@ impl Admission<'_> {
         waiting.map(|(events, lines)| lines * REBOOKED + events * (change + lines * per_line)).sum()
     }
 
-    /// Any change of a document reads its reports, and one that brings or removes a report may book them all again.
+    /// Estimates the work on the reports that are stored with the command's documents. Any change reads them, and adding or removing one
+    /// may book them all again. If the command is itself a report, this adds it to the footprint.
     fn filing_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
         let inventory = self.inventory;
         let is_report = command.event().is_some()
@@ -78,7 +82,7 @@ impl Admission<'_> {
                 ArchiveId::Hold(_) | ArchiveId::Key(_) | ArchiveId::Event(_) => continue,
             };
             let stored = bytes.unwrap_or(0) as u64 / FILED_LINE_BYTES;
-            if !is_report && stored == 0 && self.pending().all(|it| it.waiting.is_empty()) {
+            if !is_report && stored == 0 && self.pending().all(|entry| entry.waiting.is_empty()) {
                 continue;
             }
             let key = IndexKey::reports_in_flight(id);
@@ -94,7 +98,8 @@ impl Admission<'_> {
         // The void of an event that is still in flight names no document yet, so it counts like the costliest of them.
         let costliest = IndexKey::costliest_report();
         if command.voided_event().is_some() && work == 0 {
-            return self.pending().filter_map(|it| Some(it.waiting.get(&costliest)?.1)).max().unwrap_or(0);
+            let pending = self.pending().filter_map(|entry| Some(entry.waiting.get(&costliest)?.1));
+            return pending.max().unwrap_or(0);
         }
         if command.event().is_some() && work > 0 {
             let (_, most) = self.footprint.waiting.entry(costliest).or_default();
@@ -103,28 +108,22 @@ impl Admission<'_> {
         work
     }
 
-    /// The index key of the receipts that name the command's transfer by its reference.
+    /// Returns the index key under which receipts wait for the command's transfer, if that transfer has a reference.
     fn reference_of_transfer(&self, command: &Command) -> Option<IndexKey> {
+        let matching = ReferenceMatch::under(self.inventory.rules());
         if let Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } =
             command.plain()
         {
-            return Some(ReferenceMatch::under(self.inventory.rules()).index_key(
-                to,
-                item,
-                reference.as_ref()?,
-            ));
+            return Some(matching.index_key(to, item, reference.as_ref()?));
         }
         let Target::Transfer(id) = command.properties().target else { return None };
         let transfer = self.inventory.transfers.get(self.inventory.transfers.find(id)?);
         let RowKey { store, item } = self.inventory.row_key(transfer.to);
-        Some(ReferenceMatch::under(self.inventory.rules()).index_key(
-            &store,
-            &item,
-            transfer.tagged.reference.as_ref()?,
-        ))
+        Some(matching.index_key(&store, &item, transfer.tagged.reference.as_ref()?))
     }
 
-    /// The work of a report that may have to wait for its document, which is noted for the command that would settle it.
+    /// Estimates the work of storing a report that may have to wait for its document. It also adds the report to the footprint, so that a
+    /// later command on that document is charged for settling it.
     fn tracking_work(&mut self, command: &Command, rows: u64) -> u64 {
         let awaited = self.awaited_by(command).unwrap_or_default();
         let mut work = if awaited.is_empty() { 0 } else { (1 + rows) * TRACKED };
@@ -136,7 +135,7 @@ impl Admission<'_> {
         work
     }
 
-    /// The index keys under which a report may wait.
+    /// Returns the index keys under which the command may wait: its document's, or for a delivery receipt one for each item and reference.
     fn awaited_by(&self, command: &Command) -> Option<Vec<IndexKey>> {
         let (store, named, kind, reference) = match command.plain() {
             Command::StoreEvent(event) => match &event.kind {
@@ -151,30 +150,28 @@ impl Admission<'_> {
             }
         };
         let FactKind::Receipt(_, ReceiptKind::Delivery) = kind else { return None };
-        let goods = self
-            .inventory
-            .goods_of(&named, Quantity::ONE, QtyRule::Stated(QtyCounts::Units), command.occurred_at(), None)
-            .ok()?;
+        let rule = QtyRule::Stated(QtyCounts::Units);
+        let goods = self.inventory.goods_of(&named, Quantity::ONE, rule, command.occurred_at(), None).ok()?;
         let matching = ReferenceMatch::under(self.inventory.rules());
         Some(goods.iter().map(|(item, _)| matching.index_key(store, item, reference)).collect())
     }
 
-    /// A void changes each event of its chain, and takes back or books again the last, whose lines its look-up may not list.
+    /// Estimates the work of a void, which updates a chain of voids and then reverses or rebooks the original event. That event may still
+    /// be in flight, so the estimate uses at least the lines of the largest pending event.
     fn voiding_work(&mut self, command: &Command) -> u64 {
         let Some(voided) = command.voided_event() else { return 0 };
         let recent = &self.inventory.recent;
         let known: usize = recent.chain(voided).filter_map(|id| Some(recent.events().get(id)?.lines())).sum();
-        let lines = self
-            .pending()
-            .fold(known.max(command.originals().len()) as u64, |most, it| most.max(it.largest_event));
+        let known = known.max(command.originals().len()) as u64;
+        let lines = self.pending().fold(known, |most, entry| most.max(entry.largest_event));
         self.footprint.largest_event = lines;
         (1 + lines) * 2 * TRACKED
     }
 }
 
-/// The size of an order's reports. A condensed fulfillment is as much work as one that is stored in full.
+/// Returns the size of an order's reports, counting its last fulfillment in full. That is stored condensed, but is no less work.
 fn expanded_report_bytes(order: &Order) -> usize {
     let stored = order.tagged.reports.bytes();
-    let lines = order.fulfillments().last().filter(|_| stored > 0).map_or(0, |it| it.lines.len());
+    let lines = order.fulfillments().last().filter(|_| stored > 0).map_or(0, |last| last.lines.len());
     stored.max(lines * FILED_LINE_BYTES as usize)
 }

@@ -15,12 +15,12 @@ use crate::{
 /// Upper bounds on what the lines of one command expand to.
 #[derive(Default)]
 pub struct Expansion {
-    /// The lines that `apply` handles before it checks any limit. It opens forced kits and those of store events first.
+    /// The lines that `apply` handles before it checks any limit. Kits in forced lines and in store events count as their components.
     pub listed: u64,
     /// The rows that the lines are bound to.
     pub rows: u64,
     pub stores: u64,
-    /// The lines for which sourcing chooses a store, and their alternatives.
+    /// The lines that go through sourcing (those with a group or a kit), and the sum of their candidate stores.
     pub demands: u64,
     pub offers: u64,
     /// The rows that those lines need in one store.
@@ -34,8 +34,11 @@ pub struct Expansion {
 }
 
 impl Admission<'_> {
+    /// Computes upper bounds on the rows, stores and sourcing work of a command's lines, once kits and store groups are expanded.
     pub(super) fn expand(&self, command: &Command) -> Expansion {
-        let (mut all, mut groups, mut previous) = (Expansion::default(), BTreeMap::new(), None);
+        let mut all = Expansion::default();
+        let mut groups = BTreeMap::new();
+        let mut previous = None;
         let options = command.options();
         let fixed = command.properties().lines.unwrap_or_default();
         let fixed = fixed.iter().map(|line| (slice::from_ref(&line.store), None, &line.item, 1));
@@ -67,8 +70,8 @@ impl Admission<'_> {
         let forced = options.forced.iter().map(|row| self.kit_parts(&row.item).unwrap_or(1)).sum();
         let reported = self.reported_rows(command);
         // Beyond these limits `apply` refuses the command before it does the work.
-        let max_lines =
-            self.pending().fold(self.inventory.config.max_hold_lines, |most, it| most.max(it.max_hold_lines));
+        let configured = self.inventory.config.max_hold_lines;
+        let max_lines = self.pending().fold(configured, |most, entry| most.max(entry.max_hold_lines));
         let max_pairs = if all.pairs > MAX_PAIRS { self.inventory.caps().sourcing_pairs } else { MAX_PAIRS };
         Expansion {
             listed: all.listed.max(forced) + reported,
@@ -83,7 +86,8 @@ impl Admission<'_> {
         }
     }
 
-    /// The rows of a sale, receipt, count or store event, which may name a kit by its id or by a code.
+    /// Bounds the rows that a sale, receipt, count or store event touches. Each id or code may name a kit, so it counts as the most
+    /// components that the kit has had, or that a pending request may give it.
     fn reported_rows(&self, command: &Command) -> u64 {
         let parts = |named: &ItemRef| {
             let may_be_kit =
@@ -96,7 +100,7 @@ impl Admission<'_> {
                     past.chain(self.kit_parts(&item)).max()
                 })
                 .unwrap_or(1);
-            self.pending().fold(known, |most, it| most.max(it.largest_kit))
+            self.pending().fold(known, |most, entry| most.max(entry.largest_kit))
         };
         let Command::StoreEvent(event) = command.plain() else {
             return command.fact().map_or(0, |fact| parts(&fact.item.clone().into()));
@@ -107,14 +111,16 @@ impl Admission<'_> {
         }
     }
 
+    /// Returns the most components that `item` may have after the pending requests, or `None` if it is not a kit.
     pub(super) fn kit_parts(&self, item: &ItemId) -> Option<u64> {
         let known = self.inventory.catalog.components(item).map(|parts| parts.len() as u64);
-        self.pending().fold(known, |most, it| most.max(it.kit_parts.get(item).copied()))
+        self.pending().fold(known, |most, entry| most.max(entry.kit_parts.get(item).copied()))
     }
 
+    /// Returns the most stores that `group` may have after the pending requests.
     pub(crate) fn group_stores(&self, group: &GroupId) -> u64 {
         let known = self.inventory.group(group).map_or(0, |stores| stores.len() as u64);
-        self.pending().filter_map(|it| it.group_stores.get(group).copied()).fold(known, u64::max)
+        self.pending().filter_map(|entry| entry.group_stores.get(group).copied()).fold(known, u64::max)
     }
 
     /// Reads a hold, or an order and its hold, whether it is in memory or archived.
@@ -141,12 +147,11 @@ impl Admission<'_> {
         }
     }
 
-    /// The size that a hold or an order may have when `command` is applied. Its stores are counted only if picks make them matter.
+    /// Bounds the size of a hold or an order when `command` is applied: its current size plus its growth from pending requests. Stores are
+    /// counted only if picks are involved, because only then can each of them cause a `Ready` event.
     pub(super) fn size_of(&self, id: ArchiveId, command: &Command) -> RecordSize {
-        let growth = self
-            .pending()
-            .filter_map(|it| it.records.get(&id))
-            .fold(RecordSize::default(), |sum, more| sum + *more);
+        let pending = self.pending().filter_map(|entry| entry.records.get(&id));
+        let growth = pending.fold(RecordSize::default(), |sum, more| sum + *more);
         let is_pick = matches!(command.plain(), Command::Order { action: OrderAction::Pick { .. }, .. });
         let known = self.read_record(id, |hold, order| {
             let mut size = RecordSize { lines: hold.lines.len() as u64, ..RecordSize::default() };

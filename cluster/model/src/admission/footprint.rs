@@ -1,4 +1,4 @@
-//! What requests that are admitted but not applied may change. The leader pipelines entries, so its state does not show them yet.
+//! A *footprint* bounds what admitted requests may change. The leader pipelines entries, so its state does not show those changes yet.
 
 use std::collections::BTreeMap;
 use std::ops::Add;
@@ -54,7 +54,7 @@ pub struct Footprint {
 }
 
 impl Footprint {
-    /// Adds the effects that follow from the command alone. `work` adds those that depend on its expansion.
+    /// Adds the effects that need no expansion of the command's lines: larger kits, groups or limits, restocking, and shortages.
     pub(super) fn note(&mut self, command: &Command) {
         let raise = |known: &mut u64, value: usize| *known = (*known).max(value as u64);
         match command.plain() {

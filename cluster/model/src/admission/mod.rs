@@ -44,9 +44,9 @@ pub struct Admission<'a> {
     footprint: Footprint,
     /// The number of stores in the latest scope that a request has listed.
     scope_stores: u64,
-    /// The rows that sourcing examines for the command or atomic batch that is being judged.
+    /// The rows that sourcing examines for the current command or atomic batch.
     pairs: u64,
-    /// The work that sourcing saves on it by leaving out stores. A refusal does not depend on stock, so it counts that work.
+    /// The work that sourcing saves on it by skipping stores without supply. Refusals ignore this, so that they do not depend on stock.
     saved: u64,
     /// The latest time that the entry can have, and the lines of the holds that are overdue by then.
     stamped_by: ClusterTime,
@@ -79,19 +79,20 @@ impl<'a> Admission<'a> {
         }
     }
 
-    /// States the latest time that the entry can have. Otherwise it is taken to be the state's.
+    /// Sets the latest timestamp that the entry can get, which decides the holds that may expire first. The default is the state's time.
     #[must_use]
     pub fn stamped_by(self, time: ClusterTime) -> Self {
         Self { stamped_by: time.max(self.stamped_by), ..self }
     }
 
-    /// Judges one caller's requests, and never divides an atomic batch. The entry is complete unless all of them are admitted.
+    /// Decides how many of one caller's requests fit into the entry, without splitting an atomic batch. Unless all of them are admitted,
+    /// the leader must add nothing more to the entry.
     ///
-    /// Requests that have not been applied yet are assumed to do their worst. That may delay a request but must not refuse it, so
-    /// a refusal waits until there are none.
+    /// Estimates assume the worst of requests that are not applied yet. That may delay a request but must not refuse it, so a request is
+    /// refused only when nothing precedes it in this entry or is in flight.
     pub fn admit(&mut self, requests: &[Request]) -> Verdict {
         let (mut position, mut refusals) = (0, Vec::new());
-        while let Some(unit) = first_unit(&requests[position..]) {
+        while let Some(unit) = first_atomic_unit(&requests[position..]) {
             let is_first = self.work == 0;
             match self.judge(unit) {
                 Ok(work) if refusals.is_empty() && (is_first || self.work + work <= BUDGET) => {
@@ -115,13 +116,13 @@ impl<'a> Admission<'a> {
         self.work / RESERVATION
     }
 
-    /// Ends the entry. Later admissions need the result until the entry has been applied.
+    /// Ends the entry. The caller must pass the footprint to later admissions, as `in_flight`, until the entry has been applied.
     #[must_use]
     pub fn into_footprint(self) -> Footprint {
         self.footprint
     }
 
-    /// Returns the work of a command or an atomic batch, or the position and the refusal of its first offending request.
+    /// Estimates the work of one command or atomic batch, or returns the index and refusal of the request that makes it too large.
     fn judge(&mut self, unit: &[Request]) -> Result<u64, (usize, Refusal)> {
         let mut total = 0_u64;
         (self.pairs, self.saved) = (0, 0);
@@ -141,6 +142,7 @@ impl<'a> Admission<'a> {
         self.in_flight.iter().map(Arc::as_ref).chain([&self.footprint])
     }
 
+    /// Decodes an archived record, from the archive in memory or from the leader's look-up for this entry.
     fn archived(&self, id: ArchiveId) -> Option<Body> {
         let Inventory { archive, rows, .. } = self.inventory;
         if archive.is_newer_than_all(id) {
@@ -150,14 +152,14 @@ impl<'a> Admission<'a> {
     }
 }
 
-/// The first request, with the rest of its atomic batch if it starts one.
-fn first_unit(requests: &[Request]) -> Option<&[Request]> {
+/// Returns the requests that must be admitted together: the first one, and the rest of its atomic batch if it starts one.
+fn first_atomic_unit(requests: &[Request]) -> Option<&[Request]> {
     let grouped =
         if let Command::Atomic { commands } = requests.first()?.command { commands as usize } else { 0 };
     Some(&requests[..requests.len().min(grouped.saturating_add(1))])
 }
 
-/// Released clients cannot decode a new refusal, so this one counts work as lines.
+/// The refusal for a request that exceeds the budget. It reuses `TooManyLines`, because released clients cannot decode a new variant.
 const fn too_much_work(work: u64) -> Refusal {
     Refusal::TooManyLines { got: work.div_ceil(RESERVATION), limit: MAX_ENTRY_WORK }
 }

@@ -13,7 +13,7 @@ const MIN_STORES: u64 = 32;
 const MAX_DUE_LINES: usize = 1024;
 
 impl Admission<'_> {
-    /// The expansion of `lines` without the stores that have no supply, if sourcing is certain to skip them.
+    /// Returns a lower estimate than `lines`, without the stores that have no supply, or `None` unless sourcing is certain to skip them.
     pub(super) fn narrowed(&self, command: &Command, lines: &Expansion) -> Option<Expansion> {
         let inventory = self.inventory;
         let may_narrow = match command.plain() {
@@ -27,7 +27,7 @@ impl Admission<'_> {
             || !may_narrow
             || command.options().accept_until.is_some()
             || lines.pairs + 3 * lines.kit_pairs >= self.inventory.caps().sourcing_pairs
-            || self.pending().any(|it| it.first_deadline.is_some_and(|at| at <= self.stamped_by))
+            || self.pending().any(|entry| entry.first_deadline.is_some_and(|at| at <= self.stamped_by))
         {
             return None;
         }
@@ -36,7 +36,7 @@ impl Admission<'_> {
             .get_or_init(|| Some(inventory.holds.rows_due_by(self.stamped_by, MAX_DUE_LINES)?.len()));
         let own = self.record_of(command).map_or(0, |id| self.size_of(id, command).lines);
         let mut offering =
-            self.pending().fold((*due)? as u64 + own, |sum, it| sum.saturating_add(it.restocked_rows));
+            self.pending().fold((*due)? as u64 + own, |sum, entry| sum.saturating_add(entry.restocked_rows));
         for line in command.sourced_lines() {
             let item = match (&line.source, inventory.stocked_components(&line.item)) {
                 _ if inventory.merged_into(&line.item).is_some() => return None,
@@ -58,7 +58,8 @@ impl Admission<'_> {
         })
     }
 
-    /// Notes the rows to which a command may give supply: its `own_rows` unless it only takes units, and its `other_rows`.
+    /// Adds to the footprint the rows that a command may restock: `other_rows`, and also `own_rows` unless the command only takes units. If
+    /// it creates a hold, notes the earliest deadline, at which those units may become free again.
     pub(super) fn note_restocking(&mut self, command: &Command, own_rows: u64, other_rows: u64) {
         let config = &self.inventory.config;
         let [default_ms, hold_ms] = [config.retention.unpaid_order_ms, config.retention.hold_ms]

@@ -32,7 +32,7 @@ pub(super) const HISTORY: u64 = 600;
 /// A row that sourcing examines, and what a component of a kit adds to that.
 pub const PAIR: u64 = 200;
 const KIT_PAIR: u64 = 600;
-/// What such a row adds when it is not in the processor's cache, as among millions. It ends an entry, but refuses no request.
+/// The extra cost of such a row on a CPU cache miss, which is usual among millions of rows. It fills an entry, but refuses no request.
 pub(super) const COLD_PAIR: u64 = 1300;
 /// The prefix sums over a row's queue and deliveries.
 const WAITING: u64 = 600;
@@ -76,7 +76,7 @@ impl Work {
     }
 }
 
-/// What a command's work depends on.
+/// The sizes from which a command estimates its work, in `Handler::work`.
 pub struct Scale<'a> {
     pub admission: &'a Admission<'a>,
     /// What the command's lines expand to.
@@ -98,7 +98,7 @@ impl Scale<'_> {
         self.lines.listed == 0
     }
 
-    /// The work of most commands, which change their record once.
+    /// The default estimate: one change of the record, and a movement for each of its lines if the command lists none of its own.
     pub const fn once(&self) -> Work {
         let movements = self.is_whole() as u64;
         Work {
@@ -112,7 +112,7 @@ impl Scale<'_> {
         }
     }
 
-    /// The changes of an order whose open units change in some `stores`. Each store that becomes ready gets an order event.
+    /// Counts the changes of an order whose open units change in this many `stores`: 1, plus a `Ready` event for each if it has picks.
     pub fn changes_for(&self, stores: u64) -> u64 {
         1 + if self.size.has_picks { stores.min(self.size.stores) } else { 0 }
     }
@@ -140,11 +140,11 @@ impl Scale<'_> {
 
     /// The work of comparing a basket with the `expected` one.
     pub fn checking(&self, expected: &[ExpectedLine]) -> u64 {
-        expected.iter().map(|it| self.admission.kit_parts(&it.item_id).unwrap_or(1) * LISTED).sum()
+        expected.iter().map(|line| self.admission.kit_parts(&line.item_id).unwrap_or(1) * LISTED).sum()
     }
 
-    /// The work of taking the short lines of an order from its group, or those of a cart from the group of `rerouting`. Pending sales do
-    /// not count, or steady trade would charge every payment for a search.
+    /// Estimates the work of rerouting the short lines of an order within its group, or those of a cart within that of `rerouting`.
+    /// Shortages that pending sales may cause are ignored, or steady trade would charge every payment for a search.
     pub fn supplying(&self, id: ArchiveId, rerouting: Option<&Rerouting>) -> u64 {
         let state = self.state();
         let work = self.admission.read_record(id, |hold, order| {
@@ -166,9 +166,9 @@ impl Scale<'_> {
     pub fn withdrawing(&self, order: OrderId) -> u64 {
         let id = ArchiveId::Order(order);
         let known =
-            self.admission.read_record(id, |_, order| order.map_or(0, |it| it.refunds().len() as u64));
+            self.admission.read_record(id, |_, order| order.map_or(0, |order| order.refunds().len() as u64));
         let admitted: u64 =
-            self.admission.pending().filter_map(|it| Some(it.records.get(&id)?.history)).sum();
+            self.admission.pending().filter_map(|entry| Some(entry.records.get(&id)?.history)).sum();
         (known.unwrap_or(0) + admitted) * self.change
     }
 }
@@ -179,14 +179,15 @@ impl Admission<'_> {
         self.footprint.largest_event
     }
 
-    /// Returns the work of a request, and notes how its record grows.
+    /// Estimates the work of one request, and adds its effects to the footprint.
     ///
     /// # Errors
-    /// If the request is too large for any entry. The size of its record counts only if it replaces the lines, because an
-    /// order that was accepted must be able to end.
+    /// If the request is too large for any entry. Only the `avoidable` work, which follows from the request itself, can refuse it. The
+    /// `inherent` work of its record's size counts only if it sets the lines, because an accepted order must be able to end.
     pub(super) fn work_of(&mut self, request: &Request, is_atomic: bool) -> Result<u64, Refusal> {
         let command = &request.command;
-        let (lines, id) = (self.expand(command), self.record_of(command));
+        let lines = self.expand(command);
+        let id = self.record_of(command);
         let mut size = id.map_or_default(|id| self.size_of(id, command));
         let cart = command.cart().map_or(0, |cart| self.size_of(ArchiveId::Hold(cart), command).lines);
         size.lines += cart;
@@ -220,7 +221,7 @@ impl Admission<'_> {
         } else {
             (refusable > BUDGET).then(|| too_much_work(refusable))
         };
-        // A caller takes a refusal to mean that no attempt has had an effect.
+        // Never refuse a retry of an applied request, because a caller takes a refusal to mean that no attempt has had an effect.
         if refusal.is_some() || is_atomic {
             let named = command.properties().lines.unwrap_or_default().len() + command.sourced_lines().len();
             if named as u64 * LISTED <= BUDGET && self.is_retry(request) {
@@ -231,7 +232,7 @@ impl Admission<'_> {
 
         let narrowed = if lines.demands > 0 { self.narrowed(command, &lines) } else { None };
         self.pairs += narrowed.as_ref().unwrap_or(&lines).pairs;
-        self.saved += narrowed.map_or(0, |it| search_work(&lines).saturating_sub(search_work(&it)));
+        self.saved += narrowed.map_or(0, |fewer| search_work(&lines).saturating_sub(search_work(&fewer)));
         if command.event().is_some() {
             self.footprint.largest_event = self.footprint.largest_event.max(lines.rows);
         }
@@ -253,7 +254,7 @@ impl Admission<'_> {
         Ok((avoidable + inherent + reply + own.unrefusable + consequent).max(RESERVATION))
     }
 
-    /// The work on an order's rows that lack units.
+    /// Estimates the work of computing an order's backordered units for the response, on each of its rows that may be short.
     fn waiting_work(&self, id: Option<ArchiveId>) -> u64 {
         let Some(id @ ArchiveId::Order(_)) = id else { return 0 };
         let short = self.read_record(id, |hold, _| {
@@ -262,11 +263,12 @@ impl Admission<'_> {
         short.unwrap_or(0) as u64 * WAITING
     }
 
+    /// Whether `row` is short of stock, or a pending request may make it so.
     pub(crate) fn may_be_short(&self, row: RowSlot) -> bool {
-        self.inventory.rows.get(row).available < 0 || self.pending().any(|it| it.may_cause_shortage)
+        self.inventory.rows.get(row).available < 0 || self.pending().any(|entry| entry.may_cause_shortage)
     }
 
-    /// The number of stores that the command's caller is restricted to, which are searched for each of its lines.
+    /// Counts the stores that the caller is restricted to, a list that is searched for each line. `AsBefore` reuses the last list.
     fn scope_stores(&mut self, command: &Command) -> u64 {
         let Command::Qualified(qualified) = command else { return 0 };
         match &qualified.scope {
@@ -277,7 +279,7 @@ impl Admission<'_> {
         self.scope_stores
     }
 
-    /// Whether the state knows the request's key or id, so that `apply` will only repeat its reply or report a conflict.
+    /// Whether the state knows the request's idempotency key or id, so that `apply` will only repeat its response or report a conflict.
     fn is_retry(&self, request: &Request) -> bool {
         let (inventory, command) = (self.inventory, request.command.plain());
         let is_known = |id| {
@@ -304,9 +306,8 @@ impl Admission<'_> {
 
     /// The hold or order on which a command acts.
     pub(super) fn record_of(&self, command: &Command) -> Option<ArchiveId> {
-        self.inventory
-            .needed_records(command)
-            .find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))
+        let mut needed = self.inventory.needed_records(command);
+        needed.find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))
     }
 }
 
