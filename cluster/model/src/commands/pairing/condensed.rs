@@ -20,7 +20,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// Encodes the new `file` of an order, unless the order has the same in either form.
+    /// Encodes an order's `file`. Returns `None` if the order already stores the same content, whether condensed or not.
     pub(super) fn pack_if_changed(&self, order: &Order, file: &ReportFile) -> Option<PackedReports> {
         let stored = &order.tagged.reports;
         let packed = PackedReports::of(self.condense(order.id, file).as_ref().unwrap_or(file));
@@ -35,6 +35,7 @@ impl Inventory {
         (packed != *stored && !(may_differ_in_form && expands_to_file(stored))).then_some(packed)
     }
 
+    /// Returns the condensed form of a file whose only report is a fulfillment, or `None` if that would lose information.
     fn condense(&self, order: OrderId, file: &ReportFile) -> Option<ReportFile> {
         let ([report], true) = (&file.reports[..], self.rules().orders_condensed) else {
             return None;
@@ -63,6 +64,7 @@ impl Inventory {
         (file.next_row_number, file.delay_ms, file.has_dated_movements) = Default::default();
     }
 
+    /// Reconstructs the fields that a condensed file leaves out, from its copy of the `fulfillment`.
     fn derive(
         &self,
         order: OrderId,

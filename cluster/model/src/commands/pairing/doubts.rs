@@ -1,4 +1,5 @@
-//! Finds the orders whose stock or money may be wrong, although their reports agree.
+//! Heuristics that find orders whose stock or money may be wrong although their paired reports agree. Each returns a [`Finding`], which
+//! becomes a notice for an operator. The *store* is the till and the staff, and the *shop* is [`Reporter::System`].
 
 use std::collections::BTreeSet;
 
@@ -31,7 +32,8 @@ fn collected_rows(file: &OpenFile) -> BTreeSet<RowKey> {
     set_of(collections.flat_map(|it| &it.goods).map(row_of))
 }
 
-fn is_in_store(units: &Units, row: &RowKey) -> bool {
+/// Whether any of `units` are in the store of `row`, whatever their item.
+fn any_in_store(units: &Units, row: &RowKey) -> bool {
     units.iter().any(|(other, _)| other.store == row.store)
 }
 
@@ -44,7 +46,7 @@ impl Inventory {
             && file.content.stray_goods.is_none()
     }
 
-    /// A store has reported only part of what the shop's fulfillment, or the payment of an immediate order, has booked.
+    /// Detects that a store has reported only part of what the shop's fulfillment, or an immediate order's payment, has booked.
     pub(super) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
         let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
         if reports.clone().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
@@ -66,7 +68,7 @@ impl Inventory {
         let is_immediate = !self.orders.get(ix).is_deferred();
         let (row, _) = missing
             .iter()
-            .find(|(row, _)| (is_immediate || paired_rows.contains(row)) && is_in_store(&confirmed, row))?;
+            .find(|(row, _)| (is_immediate || paired_rows.contains(row)) && any_in_store(&confirmed, row))?;
         let mut finding = self.finding_on(file, row, Doubt::ReportsDiffer, false)?;
         finding.review.totals = [Reporter::Till, Reporter::Staff, Reporter::System]
             .map(|it| file.reported_by(it, Act::HandOver).of(row));
@@ -74,8 +76,8 @@ impl Inventory {
         Some(finding)
     }
 
-    /// A till that names itself has rung up other goods under the order's number, and the store has not reported all of the order's
-    /// own. They are a substitute or a further purchase, and only a person can tell which.
+    /// Detects that a named till has sold other goods under the order's number, while some ordered units are unreported. The goods are
+    /// either a substitute or an additional purchase, and only a person can tell which.
     pub(super) fn possible_substitute(
         &self,
         ix: OrderSlot,
@@ -97,20 +99,19 @@ impl Inventory {
         let is_other = |row: &RowKey| {
             collected.contains(row) && rung_up.of(row) > 0 && rung_up.of(row) / 2 >= ordered.of(row)
         };
-        let (row, _) = uncovered.iter().find(|(row, _)| is_other(row) && is_in_store(&missing, row))?;
+        let (row, _) = uncovered.iter().find(|(row, _)| is_other(row) && any_in_store(&missing, row))?;
         // If the missing units were all cancelled, no report is outstanding, and their refund is about to be paid.
-        let is_urgent = !is_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
+        let is_urgent = !any_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
         self.finding_on(file, row, Doubt::PossibleSubstitute, is_urgent)
     }
 
-    /// A return within minutes of its sale usually corrects a scan. Such lines moved no goods, so a report of another day that has
-    /// paired with one may be of a further act.
+    /// Detects a report that is paired with a scanning mistake. A till's return within minutes of its sale usually corrects a scan, and no
+    /// goods moved. A report over a day apart that is paired with either of them may therefore be a separate act.
     pub(super) fn paired_correction(&self, file: &OpenFile, lines: &[TalliedLine<'_>]) -> Option<Finding> {
         let till_times = |line: &TalliedLine<'_>| {
             let claims = line.tally.allotments.iter().map(|it| it.claim);
-            Vec::from_iter(
-                claims.filter(|it| it.reporter == Reporter::Till && it.is_dated).map(|it| it.at_ms),
-            )
+            let dated = claims.filter(|it| it.reporter == Reporter::Till && it.is_dated);
+            Vec::from_iter(dated.map(|it| it.at_ms))
         };
         let sales = map_of(lines.iter().filter(|it| it.act == Act::HandOver).map(|it| (it.row, it)));
         let line = lines.iter().filter(|it| it.act == Act::Return).find_map(|returned| {
@@ -131,13 +132,14 @@ impl Inventory {
         Some(finding)
     }
 
+    /// Detects an order whose deposit may need a partial refund, on its first cancelled line. See [`Self::may_owe_deposit`].
     pub(super) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
         let line = self.orders.get(ix).progress().cancellations.first()?.lines.first()?;
         self.finding_on(file, &row_of(line), Doubt::DepositUnsettled, false)
             .filter(|_| self.may_owe_deposit(ix))
     }
 
-    /// Whether a deposit may exceed the price of the goods that have left, which the cluster does not know.
+    /// Whether a partly cancelled order was fulfilled on deposits alone, with no refund. They may exceed the price, which is unknown here.
     pub(super) fn may_owe_deposit(&self, ix: OrderSlot) -> bool {
         let order = self.orders.get(ix);
         !order.progress().cancellations.is_empty()
@@ -147,6 +149,7 @@ impl Inventory {
             && order.refunds().is_empty()
     }
 
+    /// Builds a finding about `row`, dated at the file's latest report. Returns `None` if the file has no reports.
     fn finding_on(&self, file: &OpenFile, row: &RowKey, doubt: Doubt, is_urgent: bool) -> Option<Finding> {
         let subject = Some((self.document_id(file.document), row.store.clone(), row.item.clone()));
         let since_ms = file.content.reports.iter().map(|report| report.occurred_at_ms).max()?;

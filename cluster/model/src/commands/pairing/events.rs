@@ -1,4 +1,5 @@
-//! Files a store's report with its order or its deliveries. What has no such document is booked at once, and waits for one.
+//! Adds a store event's report to the file of its order or its deliveries (its *document*), and books it. Goods without a document are
+//! booked at once as plain movements. If a document may still arrive, the event is tracked until then.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use crate::commands::Step;
@@ -17,8 +18,8 @@ pub struct EventResult {
 }
 
 impl Inventory {
-    /// Books a report that has passed [`Self::check_report`]. One that has been booked before has its `first_booked`, and is never
-    /// refused.
+    /// Books a report that has passed [`Self::check_report`]: on its document if it has one, and otherwise as plain movements.
+    /// `first_booked` is set when the event is being booked again, which is never refused.
     pub(crate) fn file_event(
         &mut self,
         step: &mut Step,
@@ -29,7 +30,7 @@ impl Inventory {
         let (now, _) = self.clock.utc();
         // A time that was accepted once stands, even if UTC has stepped back since.
         let time = report.occurred_at.filter(|time| first_booked.is_some() || *time <= now);
-        // A store's report is never refused. One that has waited for its transfer shows that the shipment was entered late.
+        // A new receipt cannot predate its shipment, so its time is raised. One that has waited keeps it: the shipment was entered late.
         let shipped_at = match report.what {
             EventKind::Delivery(Some(transfer)) if first_booked.is_none() => {
                 self.transfers.find(transfer).and_then(|ix| self.shipped_at(ix))
@@ -66,6 +67,7 @@ impl Inventory {
             }
         }
 
+        // Book the lines that no document has taken.
         let mut event = TrackedEvent::default();
         if !lines.is_empty() {
             event.booked = self.book_unfiled(step, &report, &lines, time, first_booked.is_some())?;
@@ -88,17 +90,15 @@ impl Inventory {
         {
             report.occurred_at.get_or_insert(now);
             let last = self.clock.last_seq;
-            self.track_event(
-                step,
-                id,
-                TrackedEvent { report: Some(report.clone()), is_settled: result.conflict.is_none(), ..event },
-            );
+            let is_settled = result.conflict.is_none();
+            self.track_event(step, id, TrackedEvent { report: Some(report.clone()), is_settled, ..event });
             self.review_unannounced(step, &report);
             result.last = result.last.or((self.clock.last_seq > last).then_some(last));
         }
         Ok(result)
     }
 
+    /// Adds a report to a document's file and reconciles it. The result has a conflict if the document does not cover the report's share.
     fn file_with_document(
         &mut self,
         step: &mut Step,
@@ -162,13 +162,11 @@ impl Inventory {
             file.incoming = Some(incoming);
         }
         self.reconcile_deliveries(step, &mut files, receipt.occurred_at_ms);
-        Some(EventResult {
-            conflict: None,
-            last: Some(self.close_deliveries(step, files).unwrap_or_default()),
-        })
+        let last = Some(self.close_deliveries(step, files).unwrap_or_default());
+        Some(EventResult { conflict: None, last })
     }
 
-    /// Books a report for which its document has no room as further goods. Returns whether the document has covered them.
+    /// Books all of a report's goods without pairing, because the file is full. Returns whether the document has covered them.
     fn book_unpaired(
         &mut self,
         step: &mut Step,
@@ -181,15 +179,15 @@ impl Inventory {
             DocumentSlot::Transfer(ix) => self.transfers.get(ix).in_transit(),
         };
         for line in &report.goods {
-            report
-                .shares
-                .insert(row_of(line), Share { units: line.qty.get(), covered: line.qty.get().min(limit) });
+            let units = line.qty.get();
+            report.shares.insert(row_of(line), Share { units, covered: units.min(limit) });
         }
         self.book_shares(step, document, &mut report, incoming.occurred_at, false);
         self.notify_of_full_file(step, document, &report);
         report.is_covered()
     }
 
+    /// The conflict to respond with if the document turns out not to cover all of the report's share.
     fn conflict_if_uncovered(&self, document: DocumentSlot, report: &FiledReport) -> Conflict {
         match document {
             DocumentSlot::Order(_) if report.act == Act::Return => Conflict::OverReturn,

@@ -1,4 +1,7 @@
-//! Reads and writes the reports of a document, and leaves the markers by which a void or a reversal finds that document again.
+//! Loads and stores the *file* of an order or a transfer (a *document*): all reports of its hand-overs, returns and receipts.
+//!
+//! A command calls `open_file`, adds or removes a report, calls `reconcile` to update the bookings, and ends with `close_file`. A *marker*
+//! maps an event id or a ledger record to the document, so that a later void or reversal can find the file.
 
 use crate::commands::booking::units::{Units, row_of};
 use crate::commands::{Attribution, Step};
@@ -27,7 +30,7 @@ pub enum DocumentSlot {
 pub struct OpenFile {
     pub document: DocumentSlot,
     pub content: ReportFile,
-    /// The waiting events that `content` has taken in.
+    /// The ids of the events that arrived before the document, and that `open_file` has added to `content`.
     pub adopted: Vec<u128>,
     pub incoming: Option<IncomingReport>,
     /// The last ledger record before the file was opened.
@@ -47,12 +50,11 @@ pub struct IncomingReport {
 }
 
 impl OpenFile {
-    /// By row, what `reporter` has reported.
     pub(super) fn reported_by(&self, reporter: Reporter, act: Act) -> Units {
         self.reported_from(reporter as usize, act)
     }
 
-    /// By row, what the reports with this [`FiledReport::source`] have.
+    /// Sums, by row, the goods in the reports of `act` from one [`FiledReport::source`].
     pub(super) fn reported_from(&self, source: usize, act: Act) -> Units {
         let mut units = Units::default();
         for report in self.content.reports.iter().filter(|it| it.source() == source && it.act == act) {
@@ -63,7 +65,7 @@ impl OpenFile {
         units
     }
 
-    /// By row, what the document has taken of its reports.
+    /// Sums, by row, the reported units that are booked on the document itself and not as plain movements.
     pub fn covered(&self, act: Act) -> Units {
         let mut units = Units::default();
         for (row, share) in self.content.reports.iter().filter(|it| it.act == act).flat_map(|it| &it.shares) {
@@ -88,9 +90,9 @@ impl FiledReport {
         }
     }
 
-    /// A store's report without its goods, or `None` if no order or transfer keeps its kind.
+    /// Converts a store event's report, leaving `goods` empty. Returns `None` for kinds that are never filed, such as counts.
     pub(super) fn of_event(id: u128, report: &Report, now: UtcMillis) -> Option<Self> {
-        let (act, by_form) = match report.what {
+        let (act, inferred_reporter) = match report.what {
             EventKind::Sale(_) | EventKind::NamedSale(_) => (Act::HandOver, Reporter::Staff),
             EventKind::Return(_) => (Act::Return, Reporter::System),
             EventKind::Delivery(Some(_)) => (Act::Receipt, Reporter::Staff),
@@ -101,7 +103,7 @@ impl FiledReport {
             | EventKind::Void(..) => return None,
         };
         let reporter = match report.reporter {
-            Sender::Document | Sender::Row => by_form,
+            Sender::Document | Sender::Row => inferred_reporter,
             Sender::Till => Reporter::Till,
             Sender::Staff => Reporter::Staff,
             Sender::Stated(reporter) => reporter,
@@ -126,7 +128,7 @@ impl FiledReport {
 
     /// The inverse of [`Self::of_event`].
     pub(super) fn as_event(&self, store: &StoreId, document: ArchiveId) -> Report {
-        let what = match (document, self.act) {
+        let kind = match (document, self.act) {
             (ArchiveId::Order(order), Act::Return) => EventKind::Return(Some(order)),
             (ArchiveId::Order(order), _) => EventKind::Sale(Some(order)),
             (ArchiveId::Transfer(transfer), _) if !self.is_by_reference => {
@@ -146,12 +148,13 @@ impl FiledReport {
             occurred_at: Some(UtcMillis(self.occurred_at_ms)),
             goods: self.goods.iter().map(|line| (line.item.clone(), line.qty)).collect(),
             reporter,
-            ..Report::new(store, None, self.by(), what)
+            ..Report::new(store, None, self.by(), kind)
         }
     }
 }
 
 impl Inventory {
+    /// Finds the order or the shipped transfer `id`. Other kinds of record have no file.
     pub(crate) fn find_document(&self, id: ArchiveId) -> Option<DocumentSlot> {
         match id {
             ArchiveId::Order(order) => self.orders.find(order).map(DocumentSlot::Order),
@@ -179,7 +182,7 @@ impl Inventory {
         }
     }
 
-    /// The reports that a document has stored, on their current rows.
+    /// Decodes the reports that a document has stored. The rows of items that have been merged are replaced with their current rows.
     pub(super) fn stored_file(&self, document: DocumentSlot) -> OpenFile {
         let mut content = self.packed_reports(document).unpack();
         if let DocumentSlot::Order(ix) = document {
@@ -217,7 +220,7 @@ impl Inventory {
             && reports.iter().map(|report| report.goods.len()).sum::<usize>() + lines <= MAX_REPORTED_LINES
     }
 
-    /// Brings a document's bookings in line with its reports. The caller then closes the file.
+    /// Recomputes every report's share, and rebooks those that have changed. The caller must close the file afterwards.
     pub(crate) fn reconcile(&mut self, step: &mut Step, file: &mut OpenFile) {
         self.finish_adoption(step, file);
         match file.document {
@@ -227,7 +230,7 @@ impl Inventory {
         self.close_conflicts(step, file);
     }
 
-    /// Follows a change of a document that may let it take other units of its reports.
+    /// Reconciles a document's reports after the document has changed, for example by a payment, because it may cover other units.
     pub(crate) fn review_reports(&mut self, step: &mut Step, document: DocumentSlot) {
         let mut file = self.open_file(document);
         if file.content.if_any().is_some() {
@@ -240,7 +243,7 @@ impl Inventory {
         }
     }
 
-    /// Stores a file with its document. Returns the last record of the incoming report's own booking.
+    /// Stores a file with its document, and writes the incoming report's markers. Returns the last ledger record booked for that report.
     pub(crate) fn close_file(&mut self, step: &mut Step, mut file: OpenFile) -> Option<Seq> {
         debug_assert!(file.adopted.is_empty(), "an event is either filed or waiting");
         debug_assert!(file.content.reports.len() <= MAX_REPORTS, "a file stays within its limit");
@@ -257,7 +260,8 @@ impl Inventory {
             if report.event.is_some() {
                 self.mark_document(filed_event_id(id), document);
             }
-            // The ledger leads from a fulfillment's event to its movements, but not from the event that its store is ready.
+            // A reversal can find the document from a fulfillment's order event, but needs a marker for a `Ready` event or a plain
+            // movement.
             let is_ready =
                 |it: &Record| matches!(it, Record::Order(event) if event.kind == OrderEventKind::Ready);
             let ends_ready = step.records.iter().rfind(|it| Some(it.seq()) <= last).is_some_and(is_ready);
@@ -271,7 +275,7 @@ impl Inventory {
         incoming?.last
     }
 
-    /// A marker is a record in the table of store events, so it is archived like the event's own id.
+    /// Records that `marker` belongs to `document`. It is stored in the table of event ids, so it is archived like the event's own id.
     pub(super) fn mark_document(&mut self, marker: u128, document: DocumentSlot) {
         if self.events.find(marker).is_none() {
             self.remember_event(marker, 0, StoredOutcome::pointing_to(self.document_id(document)));

@@ -1,4 +1,5 @@
-//! Records that committed units of an order have left their stores.
+//! The command that records that an order's committed units have left their stores. Units that another reporter has already handed over are
+//! paired with that report, and not booked again.
 
 use super::file::{DocumentSlot, OpenFile};
 use crate::commands::booking::lines::merge_lines;
@@ -11,8 +12,8 @@ use crate::commands::{
 use crate::tables::reports::{Act, FiledReport};
 use crate::tables::{Order, OrderSlot};
 use crate::{
-    Inventory, Line, MovementKind, OrderId, OrderPart, Properties, Refusal, Reporter, Role, ScopeCheck,
-    StoreId, Target,
+    Inventory, Line, MovementKind, OrderId, OrderPart, Properties, Refusal, Reporter, Role, RowKey,
+    ScopeCheck, StoreId, Target,
 };
 
 pub struct Fulfil<'a> {
@@ -54,11 +55,8 @@ impl<'a> Handler<'a> for Fulfil<'a> {
     }
 
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
-        state.retry_of_part(
-            cx.order(self.order)?,
-            OrderPart::Fulfillment(self.request.id.clone()),
-            &self.request,
-        )
+        let ix = cx.order(self.order)?;
+        state.retry_of_part(ix, OrderPart::Fulfillment(self.request.id.clone()), &self.request)
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
@@ -76,9 +74,10 @@ impl<'a> Handler<'a> for Fulfil<'a> {
             state.begin_request(DocumentSlot::Order(ix), Act::HandOver, cx.by, request.taking.timing);
         report.part = Some((OrderPart::Fulfillment(request.id.clone()), state.content(&request)));
         report.is_whole = request.lines.is_none();
+        // A named reporter's `open_qty` condition also passes if it includes the units that only others have reported.
         if report.is_stated
             && conditions.open_qty.is_some()
-            && conditions.open_qty == Some(state.untold_on_rows(ix, &file, &report, request.lines))
+            && conditions.open_qty == Some(state.unreported_units(ix, &file, &report, request.lines))
         {
             conditions.open_qty = None;
         }
@@ -98,8 +97,8 @@ impl<'a> Handler<'a> for Fulfil<'a> {
 }
 
 impl Inventory {
-    /// The units on the rows of `lines`, or on all rows, that the report's sender has not told of.
-    fn untold_on_rows(
+    /// Counts the units that are open or that only other reporters have reported, on the rows of `lines` or else on all rows.
+    fn unreported_units(
         &self,
         ix: OrderSlot,
         file: &OpenFile,
@@ -109,14 +108,13 @@ impl Inventory {
         let open = self.order_units(ix, |line| line.reserved);
         let named = lines.map(|lines| self.units_in(lines));
         let others = file.reported_by_others(report.reporter, Act::HandOver);
-        let on_rows = open
-            .iter()
-            .chain(others.iter())
-            .filter(|(row, _)| named.as_ref().is_none_or(|named| named.of(row) > 0));
+        let is_named = |row: &RowKey| named.as_ref().is_none_or(|named| named.of(row) > 0);
+        let on_rows = open.iter().chain(others.iter()).filter(|(row, _)| is_named(row));
         on_rows.fold(0, |sum, (_, qty)| sum.saturating_add(qty))
     }
 
-    /// Sets the goods of a fulfillment. Returns false if they are simply open units, or if the order must refuse them.
+    /// Fills in `report.goods`, and returns whether the request must be booked through pairing. Returns false to leave it to the ordinary
+    /// fulfillment: all its units are open and new, the file is full, or the request must be refused.
     fn plan_fulfillment(
         &self,
         ix: OrderSlot,
@@ -139,7 +137,7 @@ impl Inventory {
         if (is_open && is_first) || !(is_open || is_report) || !self.has_room(file, report.goods.len()) {
             return Ok(false);
         }
-        // The scope check covers only open units.
+        // The caller's scope was checked only for open units, so the stores of other units are checked here.
         let is_in_scope = |store: &StoreId| scope.is_none_or(|stores| stores.contains(store));
         let mut ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
         // Goods that left before a cancellation are gone all the same.
@@ -151,16 +149,16 @@ impl Inventory {
                 ordered.add(row, qty);
             }
         }
-        let mut untold = ordered.less(&file.reported_by(report.reporter, Act::HandOver));
+        let mut unreported = ordered.less(&file.reported_by(report.reporter, Act::HandOver));
         if !report.is_stated {
-            untold = untold.less(&self.unfiled_hand_overs(ix, file));
+            unreported = unreported.less(&self.unfiled_hand_overs(ix, file));
         }
         if is_open && self.added_units(file, report) == self.by_item(&self.units_in(&report.goods)) {
             return Ok(false);
         }
-        let limit_of = |line: &Line| untold.of(&row_of(line)).max(open.of(&row_of(line)));
+        let limit_of = |line: &Line| unreported.of(&row_of(line)).max(open.of(&row_of(line)));
         if lines.is_none() {
-            let mut rows = if is_open { open.lines() } else { untold.lines() };
+            let mut rows = if is_open { open.lines() } else { unreported.lines() };
             rows.retain(|line| is_in_scope(&line.store));
             report.goods = rows.iter().filter_map(|line| line_of(&row_of(line), limit_of(line))).collect();
         }

@@ -4,8 +4,11 @@
 //! reports share no id, arrive in any order, and may each cover only a part of the goods. So an order or a transfer, here called a
 //! *document*, keeps every report of its hand-overs, returns and receipts in a *file*, and what is booked is a function of that file.
 //!
-//! A report's *share* is the units that no earlier report accounts for. The document *covers* as many of them as it has, and the rest
-//! are booked without it.
+//! - A *hand-over* is goods leaving with an order. To *book* goods is to write their stock movements.
+//! - A report's *share* is the units that no earlier report accounts for. Its other units are *paired* with earlier ones and not booked.
+//! - The document *covers* as much of a share as it has units for. The rest is booked as a *plain* movement, without the document.
+//! - A report is *stated* if the request named its reporter, and *dated* if it said when the act occurred.
+//! - To *reconcile* a document is to recompute all shares, and to rebook the reports whose shares have changed.
 //!
 //! # Example
 //!

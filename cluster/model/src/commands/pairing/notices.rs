@@ -1,4 +1,5 @@
-//! Tells a person where the reports of a document may not describe the same goods.
+//! Raises notices for an operator when the reports of a document may not describe the same goods. A missing report may still arrive, so
+//! most findings are first stored as a [`Review`], and become a notice only if they still hold after a day.
 
 use serde_json::json;
 
@@ -19,10 +20,10 @@ use crate::{
 
 const HANDED_OVER_ELSEWHERE: &str = "handed_over_elsewhere";
 
-/// Paired reports further apart than this may be of two acts, if their line has units left.
+/// If a line still has open units, paired reports that are further apart than this may describe two separate acts.
 const APART_MS: u64 = 2 * 60 * 60_000;
 
-/// The same for any line. A delivery of Friday may well be keyed into the till on Monday.
+/// The same limit for a line without open units. A Friday delivery may well be entered into the till on Monday.
 const FAR_APART_MS: u64 = 5 * 24 * 60 * 60_000;
 
 /// The most notices that come due in one entry.
@@ -43,6 +44,7 @@ pub struct Finding {
     pub is_urgent: bool,
 }
 
+/// Finds a line whose paired reports are suspiciously far apart in time (urgent), or else one whose reporters' totals differ.
 pub(super) fn disagreement_in(document: ArchiveId, lines: &[TalliedLine<'_>]) -> Option<Finding> {
     let apart = lines.iter().find(|it| it.tally.apart_ms > if it.is_open { APART_MS } else { FAR_APART_MS });
     let line =
@@ -68,12 +70,13 @@ fn name_of(document: ArchiveId) -> (&'static str, String) {
     }
 }
 
-/// A document has one notice of each kind.
+/// The id of a document's notice with this `code`. It is deterministic, so a document has at most one notice of each kind.
 fn letter_of(code: &str, document: ArchiveId) -> DeadLetterId {
     notice_id(code, &name_of(document).1)
 }
 
 impl Inventory {
+    /// Raises the document's notice `code`. `text` continues a sentence that starts with the document's kind and id.
     fn notify_about(
         &self,
         step: &mut Step,
@@ -84,37 +87,21 @@ impl Inventory {
     ) {
         let (kind, id) = name_of(document);
         let body = json!({ format!("{kind}Id"): id, "seq": self.clock.last_seq.0 });
-        raise(
-            step,
-            letter_of(code, document),
-            store,
-            cause_about(code, item),
-            body,
-            &format!("{kind} {id} {text}"),
-        );
+        let text = format!("{kind} {id} {text}");
+        raise(step, letter_of(code, document), store, cause_about(code, item), body, &text);
     }
 
-    /// Raises, schedules or closes the notice that two reporters may each have seen a different part.
-    pub(super) fn review_agreement(
-        &mut self,
-        step: &mut Step,
-        document: ArchiveId,
-        known: &mut Option<u64>,
-        lines: &[TalliedLine<'_>],
-    ) {
-        self.schedule_review(step, document, known, disagreement_in(document, lines));
-    }
-
-    /// Replaces a document's `known` finding, and its notice.
+    /// Updates a document's notice if `finding` differs from the previous one, whose hash is in `finding_hash`. Closes the old notice, then
+    /// raises the new one if it is urgent or a day old, and otherwise schedules it.
     pub(super) fn schedule_review(
         &mut self,
         step: &mut Step,
         document: ArchiveId,
-        known: &mut Option<u64>,
+        finding_hash: &mut Option<u64>,
         finding: Option<Finding>,
     ) {
         let disagreement = finding.as_ref().map(|it| content_hash(&(&it.review, it.is_urgent)));
-        let earlier = std::mem::replace(known, disagreement);
+        let earlier = std::mem::replace(finding_hash, disagreement);
         if earlier == disagreement {
             return;
         }
@@ -132,7 +119,7 @@ impl Inventory {
         }
     }
 
-    /// Raises the notices of reports that have differed for a day.
+    /// Raises the notices of reviews that have waited for a day. If the table is over half full, the oldest are raised early.
     pub(crate) fn raise_due_reviews(&mut self, step: &mut Step) {
         for _ in 0..REVIEWS_PER_ENTRY {
             let Some(since) = self.recent.oldest(Class::Reviews) else { return };
@@ -179,7 +166,8 @@ impl Inventory {
         self.notify_about(step, doubt.code(), *document, (store, item), text);
     }
 
-    /// Tells of goods that have left one store while the order has them in another, which may ship them too, or has their substitute.
+    /// Raises or closes the notice about *stray goods*: `uncovered` units that left one store although the order has them in another store,
+    /// or has a substitute for them. The buyer might otherwise get the goods twice.
     pub(super) fn review_stray_goods(
         &self,
         step: &mut Step,
@@ -197,7 +185,7 @@ impl Inventory {
         let replaced = set_of(
             substitutions.filter(|(packed, paid)| packed != paid).map(|(_, paid)| self.final_id(paid)),
         );
-        // A hand-over event has a notice of its own.
+        // Skip hand-over events other than a till's, because their conflict raises a notice of its own.
         let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
         let unnoticed = reports.filter(|it| it.event.is_none() || it.reporter == Reporter::Till);
         let stray = unnoticed.flat_map(|it| it.shares.keys()).find(|row| {
@@ -221,31 +209,21 @@ impl Inventory {
         if let Some(line) = report.goods.first() {
             let text =
                 "has too many reports to pair, so further ones are booked as further goods. Count its items";
-            self.notify_about(
-                step,
-                "too_many_reports",
-                self.document_id(document),
-                (&line.store, &line.item),
-                text,
-            );
+            let document = self.document_id(document);
+            self.notify_about(step, "too_many_reports", document, (&line.store, &line.item), text);
         }
     }
 
     pub(super) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
         if let Some((item, _)) = report.goods.first() {
             let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
-            self.notify_about(
-                step,
-                "sale_before_order",
-                ArchiveId::Order(order),
-                (&report.store, item),
-                text,
-            );
+            let document = ArchiveId::Order(order);
+            self.notify_about(step, "sale_before_order", document, (&report.store, item), text);
         }
     }
 }
 
-/// The response to a sale cannot name a conflict, so its sender cannot store this notice.
+/// Raises the notice for a sale that names an unknown order. A sale's response has no conflict field, so the client cannot do so.
 pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &crate::Reference) {
     let Some((item, _)) = report.goods.first() else {
         debug_assert!(false, "a sale without goods has no conflict");

@@ -1,4 +1,4 @@
-//! Books the arrival of all or part of a transfer or an expected delivery.
+//! The command that records the arrival of all or part of a transfer or an expected delivery.
 
 use super::booking::deliveries::expected_units;
 use super::file::{DocumentSlot, OpenFile};
@@ -36,12 +36,13 @@ impl<'a> Handler<'a> for ReceiveTransfer {
 
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
         let ix = cx.transfer(self.transfer)?;
-        let known = state.transfers.get(ix);
-        let is_complete = known.status == TransferStatus::Received && known.shortfall == 0;
-        // A reporter that confirms what others have booked is filed, in case those are voided.
-        let has_reported =
-            || cx.by.reporter.is_none_or(|reporter| known.tagged.reports.unpack().is_complete_for(reporter));
-        retry_if(self.qty.is_none() && is_complete && has_reported(), ix, known.last_seq)
+        let current = state.transfers.get(ix);
+        let is_complete = current.status == TransferStatus::Received && current.shortfall == 0;
+        // A reporter's first confirmation of what others have booked is not a retry. It is filed, in case their reports are voided.
+        let has_reported = || {
+            cx.by.reporter.is_none_or(|reporter| current.tagged.reports.unpack().is_complete_for(reporter))
+        };
+        retry_if(self.qty.is_none() && is_complete && has_reported(), ix, current.last_seq)
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
@@ -58,8 +59,8 @@ impl<'a> Handler<'a> for ReceiveTransfer {
         let at_ms = report.occurred_at_ms;
         let open = state.transfers.get(ix).in_transit();
         let row = state.row_key(state.transfers.get(ix).to);
-        let untold = open + file.reported_by_others(report.reporter, Act::Receipt).of(&row);
-        if report.is_stated && conditions.open_qty == Some(untold) {
+        let unreported = open + file.reported_by_others(report.reporter, Act::Receipt).of(&row);
+        if report.is_stated && conditions.open_qty == Some(unreported) {
             conditions.open_qty = None;
         }
         if state.plan_receipt(ix, &mut file, &mut report, self) && conditions.check_open_qty(open).is_ok() {
@@ -73,7 +74,7 @@ impl<'a> Handler<'a> for ReceiveTransfer {
         if let Some(incoming) = files.iter_mut().find_map(|(_, file)| file.incoming.as_mut())
             && incoming.last.is_none()
         {
-            // The sender needs a record that it can reverse.
+            // The receipt has booked nothing, but the client needs a ledger record by which to reverse it.
             state.announce_report(step, cx.by, ix);
             incoming.last = Some(state.clock.last_seq);
         }
@@ -82,7 +83,8 @@ impl<'a> Handler<'a> for ReceiveTransfer {
 }
 
 impl Inventory {
-    /// Fills in the goods of `report`, and returns whether other reports cover some of them, so that it is only filed.
+    /// Fills in `report.goods`, and returns whether the receipt must be booked through pairing: other reports account for some of its
+    /// units, and its quantity is acceptable. Otherwise the ordinary receipt books or refuses it.
     fn plan_receipt(
         &self,
         ix: TransferSlot,
@@ -102,11 +104,11 @@ impl Inventory {
             return false;
         }
         let unfiled = if report.is_stated { 0 } else { self.unfiled_receipts(ix, file) };
-        let told = file.reported_by(report.reporter, Act::Receipt).of(&row).saturating_add(unfiled);
-        let untold = expected_units(transfer).max(transfer.received).saturating_sub(told);
+        let reported = file.reported_by(report.reporter, Act::Receipt).of(&row).saturating_add(unfiled);
+        let unreported = expected_units(transfer).max(transfer.received).saturating_sub(reported);
         if request.qty.is_none() {
-            report.goods = Vec::from_iter(line_of(&row, untold.max(open)));
+            report.goods = Vec::from_iter(line_of(&row, unreported.max(open)));
         }
-        qty <= open || request.allow_excess || ((report.is_stated || report.is_dated) && qty <= untold)
+        qty <= open || request.allow_excess || ((report.is_stated || report.is_dated) && qty <= unreported)
     }
 }

@@ -1,4 +1,7 @@
-//! Files a hand-over, a return or a receipt that names its order or transfer, whichever command has brought it.
+//! The steps that the commands `Fulfil`, `TakeBack` and `ReceiveTransfer` share to add their request to a document's file of reports.
+//!
+//! A request whose units are all new is booked directly and then filed. One that overlaps other reports is filed first, and reconciling the
+//! file books its share.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use super::shares::tally::tallied_units;
@@ -13,6 +16,7 @@ use crate::{
 };
 
 impl Inventory {
+    /// Opens the document's file and builds the request's report, still without goods. A time in the future is replaced with now.
     pub(super) fn begin_request(
         &self,
         document: DocumentSlot,
@@ -38,16 +42,11 @@ impl Inventory {
             reference: by.reference.cloned(),
             ..FiledReport::default()
         };
-        (
-            OpenFile {
-                incoming: Some(IncomingReport { id, occurred_at, last: None }),
-                ..self.open_file(document)
-            },
-            report,
-        )
+        let incoming = Some(IncomingReport { id, occurred_at, last: None });
+        (OpenFile { incoming, ..self.open_file(document) }, report)
     }
 
-    /// By item, how many more units the file stands for with `report`. The file stays as it is.
+    /// By item, how many more units would be booked if `report` were filed. Leaves the file unchanged.
     pub(super) fn added_units(&self, file: &mut OpenFile, report: &FiledReport) -> Units<ItemId> {
         let units = |file: &OpenFile| {
             let returns = self.tally_returns(&file.content.reports);
@@ -63,6 +62,7 @@ impl Inventory {
         with_report.less(&units(file))
     }
 
+    /// Refuses goods whose booking would take a total of their row out of range.
     pub(super) fn check_goods(&self, goods: &[Line], kind: MovementKind) -> Result<(), Refusal> {
         goods.iter().try_for_each(|line| {
             let row = self.find_row(&line.store, &line.item);
@@ -70,7 +70,7 @@ impl Inventory {
         })
     }
 
-    /// Files a request whose document has booked all of its goods from position `first` on.
+    /// Files a request whose goods the document has already booked in full, in `step.records[first..]`. A full file drops the report.
     pub(super) fn file_booked_request(
         &mut self,
         step: &mut Step,
@@ -94,7 +94,7 @@ impl Inventory {
         }
     }
 
-    /// Most orders have a single report, which leaves nothing to decide.
+    /// Reconciles the file only if that can change anything. Most orders have a single report, which leaves nothing to pair.
     pub(super) fn reconcile_if_shared(&mut self, step: &mut Step, file: &mut OpenFile) {
         let needs_review = match file.document {
             DocumentSlot::Order(ix) => {
@@ -107,7 +107,7 @@ impl Inventory {
         }
     }
 
-    /// Books a request's share. The order lists the request even if it takes no unit of it, so that its retry is recognised.
+    /// Files a request and books its share. If the order covers none of it, adds an empty fulfillment or return to recognise retries.
     pub(super) fn tally_order_request(
         &mut self,
         step: &mut Step,
@@ -133,14 +133,9 @@ impl Inventory {
                     detail.fulfillments.push(Fulfillment { id, lines: Vec::new(), seq, content });
                 }
                 OrderPart::Return(id) => {
-                    detail.returns.push(Return {
-                        id,
-                        lines: Vec::new(),
-                        to: to.cloned(),
-                        block: report.block,
-                        seq,
-                        content,
-                    });
+                    let to = to.cloned();
+                    let block = report.block;
+                    detail.returns.push(Return { id, lines: Vec::new(), to, block, seq, content });
                 }
                 OrderPart::Refund(_) | OrderPart::Edit(_) | OrderPart::Picks => {}
             }

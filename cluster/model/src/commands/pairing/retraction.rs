@@ -1,4 +1,5 @@
-//! Takes a report out of its file, for a void or a reversal. The remaining reports then book whatever it had booked for them.
+//! Removes a report from its document's file, for a void (which names an event) or a reversal (which names a ledger record). The file is
+//! then reconciled, so that reports which were paired with the removed one book those units themselves.
 
 use super::booking::{Unbooking, reversible_groups};
 use super::file::{DocumentSlot, OpenFile};
@@ -17,19 +18,17 @@ use crate::{ArchiveId, EventId, Inventory, Irreversible, Original, Refusal, Reve
 struct Selection {
     position: usize,
     originals: Vec<Original>,
-    /// The rows on which nothing of the report stays, not even the units that others have booked.
+    /// The rows that are removed from the report entirely, including the units that were paired with other reports.
     rows: Vec<RowKey>,
 }
 
 impl Inventory {
     fn files_of(&self, documents: &mut dyn Iterator<Item = ArchiveId>) -> Vec<OpenFile> {
-        set_of(documents)
-            .into_iter()
-            .filter_map(|id| Some(self.stored_file(self.find_document(id)?)))
-            .collect()
+        let slots = set_of(documents).into_iter().filter_map(|id| self.find_document(id));
+        slots.map(|slot| self.stored_file(slot)).collect()
     }
 
-    /// The files that have event `id`.
+    /// The files that contain a report of event `id`. A receipt may be split among several deliveries.
     fn files_with_event(&self, step: &Step, id: u128) -> Vec<OpenFile> {
         let tracked = self.recent.events().get(id).map_or_default(|event| self.documents_of_event(event));
         let mut files =
@@ -38,7 +37,7 @@ impl Inventory {
         files
     }
 
-    /// The record from which a void tracks event `id`, if that is filed.
+    /// Builds the tracked event that a void needs from the filed report of event `id`. Returns `None` if the event was never filed.
     pub(crate) fn filed_event(
         &self,
         step: &Step,
@@ -52,7 +51,7 @@ impl Inventory {
         Ok(Some(TrackedEvent { report: Some(report.as_event(store, document)), ..TrackedEvent::default() }))
     }
 
-    /// Takes back a voided event. `event` gets all that is needed to book it again.
+    /// Reverses a voided event and removes it from its files. Saves its goods in `event`, to book them again if the void is voided.
     pub(crate) fn unfile_event(
         &mut self,
         step: &mut Step,
@@ -89,7 +88,7 @@ impl Inventory {
         Ok(())
     }
 
-    /// The files that may have the report which the record `named` stands for. The leader has found `originals` for it.
+    /// The files that may contain the report behind the ledger record `named`. `originals` are the movements that the leader found for it.
     fn files_with_record(&self, step: &Step, named: Seq, originals: &[Original]) -> Vec<OpenFile> {
         if !self.rules().filed_reports {
             return Vec::new();
@@ -111,13 +110,15 @@ impl Inventory {
         reports.collect()
     }
 
+    /// Determines which report of `file`, and which of its movements and rows, a reversal of the record `named` removes. `found` are the
+    /// movements that the leader looked up. If the report has been rebooked since, it is recognised by its `first_booked` records.
     fn select(&self, file: &OpenFile, named: Seq, found: &[Original]) -> Option<Selection> {
         let reports = &file.content.reports;
         let found = set_of(found.iter().map(|it| it.seq));
         let is_found = |original: &Original| found.contains(&original.seq);
         if let Some(position) = reports.iter().position(|report| report.booked.iter().any(is_found)) {
             let report = &reports[position];
-            // A request's response or order event stands for all of it, also for the units that its order did not take.
+            // The record in a request's response, or its order event, stands for the whole request, including the uncovered units.
             let names_all = !found.contains(&named) || report.first_booked.contains(&(named, None));
             let is_taken = |original: &Original| is_found(original) || (names_all && report.part.is_some());
             let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_taken);
@@ -129,27 +130,19 @@ impl Inventory {
                 report.booked.iter().all(|it| it.document.is_none())
                     && report.shares.get(row).is_some_and(|it| it.covered > 0)
             };
-            let ends = |row: &RowKey| {
+            let is_removed = |row: &RowKey| {
                 (is_whole || touched.contains(row)) && !staying.contains(row) && !is_prepaid(row)
             };
-            return Some(Selection {
-                position,
-                originals,
-                rows: report.goods.iter().map(row_of).filter(ends).collect(),
-            });
+            let rows = report.goods.iter().map(row_of).filter(is_removed).collect();
+            return Some(Selection { position, originals, rows });
         }
         // The report has been booked again since, or has never booked anything.
         let is_named = |seq: &Seq| *seq == named || found.contains(seq);
         let position =
             reports.iter().position(|report| report.first_booked.iter().any(|(seq, _)| is_named(seq)))?;
         let report = &reports[position];
-        let items = set_of(
-            report
-                .first_booked
-                .iter()
-                .filter(|(seq, _)| is_named(seq))
-                .map(|(_, item)| item.as_ref().map(|item| self.final_id(item))),
-        );
+        let named_records = report.first_booked.iter().filter(|(seq, _)| is_named(seq));
+        let items = set_of(named_records.map(|(_, item)| item.as_ref().map(|item| self.final_id(item))));
         let is_selected =
             |row: &RowKey| items.contains(&None) || items.contains(&Some(self.final_id(&row.item)));
         let rows = Vec::from_iter(report.goods.iter().map(row_of).filter(is_selected));
@@ -157,7 +150,7 @@ impl Inventory {
         (!rows.is_empty()).then_some(Selection { position, originals, rows })
     }
 
-    /// Reverses what a record stands for if that is a filed report, or else returns `None`.
+    /// Applies a reversal whose record belongs to a filed report, or recognises its retry. Returns `None` for any other record.
     pub(crate) fn reverse_filed(
         &mut self,
         step: &mut Step,
@@ -172,9 +165,8 @@ impl Inventory {
             let row = earlier.row.as_ref().map(|row| self.current_row(row));
             let row = row.and_then(|row| self.find_row(&row.store, &row.item));
             let row = row.filter(|_| earlier.content == content_hash(&request.reason));
-            return Some(
-                row.map(|row| Success::unchanged(row, earlier.last)).ok_or(Refusal::AlreadyReversed),
-            );
+            let retried = row.map(|row| Success::unchanged(row, earlier.last));
+            return Some(retried.ok_or(Refusal::AlreadyReversed));
         }
         let selected =
             files.into_iter().filter_map(|file| Some((self.select(&file, request.seq, found)?, file)));
@@ -182,6 +174,7 @@ impl Inventory {
         (!selected.is_empty()).then(|| self.reverse_selected(step, by, request, found, selected))
     }
 
+    /// Validates all selections, then reverses them and reconciles their files. Each file records the reversal, to recognise a retry.
     fn reverse_selected(
         &mut self,
         step: &mut Step,
@@ -190,19 +183,19 @@ impl Inventory {
         found: &[Original],
         mut selected: Vec<(Selection, OpenFile)>,
     ) -> Decision {
-        let mut shown = None;
+        let mut response_row = None;
         for (selection, file) in &selected {
             self.check_retractable(step, file, selection)?;
             let rows = selection.rows.iter().chain(selection.originals.iter().map(|it| &it.row));
             let rows = rows.map(|row| self.current_row(row));
-            shown = rows.filter_map(|row| self.find_row(&row.store, &row.item)).next_back().or(shown);
+            response_row =
+                rows.filter_map(|row| self.find_row(&row.store, &row.item)).next_back().or(response_row);
         }
-        let shown = shown.ok_or(irreversible(Irreversible::RowRemoved))?;
+        let response_row = response_row.ok_or(irreversible(Irreversible::RowRemoved))?;
         // The components of a kit may still wait for their deliveries.
         let is_waiting = |original: &&Original| {
-            self.recent
-                .event_with(original.seq)
-                .is_some_and(|(_, it)| it.standing().any(|it| it.seq == original.seq))
+            let tracked = self.recent.event_with(original.seq);
+            tracked.is_some_and(|(_, event)| event.standing().any(|it| it.seq == original.seq))
         };
         let waiting = Vec::from_iter(found.iter().filter(is_waiting).cloned());
         let planned = self.plan_reversals(step, &waiting, OnReturned::Refuse)?;
@@ -217,25 +210,21 @@ impl Inventory {
             if self.clock.last_seq > before {
                 last = self.clock.last_seq;
             }
-            let known = &mut file.content.reports[selection.position].first_booked;
-            known.retain(|(seq, _)| *seq != request.seq && found.iter().all(|it| it.seq != *seq));
+            let first_booked = &mut file.content.reports[selection.position].first_booked;
+            first_booked.retain(|(seq, _)| *seq != request.seq && found.iter().all(|it| it.seq != *seq));
             self.reconcile(step, file);
             self.resume_picks(step, picks);
         }
         let at_ms = selected[0].1.content.reports[selected[0].0.position].occurred_at_ms;
         for (_, file) in &mut selected {
-            file.content.retractions.push(Retraction {
-                named: request.seq,
-                content,
-                last,
-                row: Some(self.row_key(shown)),
-            });
+            let row = Some(self.row_key(response_row));
+            file.content.retractions.push(Retraction { named: request.seq, content, last, row });
         }
         self.close_after_retraction(step, selected.into_iter().map(|(_, file)| file).collect(), at_ms);
-        Ok(Success { last: Some(last), ..Success::applied(shown) })
+        Ok(Success { last: Some(last), ..Success::applied(response_row) })
     }
 
-    /// Without the report at `at_ms`, another receipt may belong to another delivery.
+    /// Closes the files, then redistributes the receipts near `at_ms`, because the removed report may have freed room on a delivery.
     fn close_after_retraction(&mut self, step: &mut Step, files: Vec<OpenFile>, at_ms: i64) {
         let documents = Vec::from_iter(files.iter().map(|file| file.document));
         for file in files {
@@ -248,6 +237,7 @@ impl Inventory {
         }
     }
 
+    /// Refuses the reversal of a hand-over that an immediate order's payment has sold, or of movements that cannot be reversed.
     fn check_retractable(&self, step: &Step, file: &OpenFile, selection: &Selection) -> Result<(), Refusal> {
         let report = &file.content.reports[selection.position];
         if let DocumentSlot::Order(ix) = file.document
@@ -261,6 +251,7 @@ impl Inventory {
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Refuse).map(drop))
     }
 
+    /// Reverses the selected movements, and removes their units and the selected rows from the report's goods and shares.
     fn retract(
         &mut self,
         step: &mut Step,
@@ -299,10 +290,10 @@ impl Inventory {
         }
     }
 
-    /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
+    /// Marks movements that a caller has reversed in their tracked events, so that rebooking an event does not bring them back.
     pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
         let seqs = set_of(reversed.iter().map(|it| it.seq));
-        // The shop's return is tracked store by store.
+        // The movements may belong to several events, because the shop's return is tracked as one event for each store.
         for id in set_of(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
             let report = self.recent.events().get(id).and_then(|event| event.report.clone());
             self.drop_movements(step, id, &seqs);

@@ -1,4 +1,4 @@
-//! Takes back units that have left with an order.
+//! The command that records the return of an order's goods. Units that another reporter has already returned are not booked again.
 
 use super::file::DocumentSlot;
 use super::shares::returns::returned_to;
@@ -85,22 +85,20 @@ impl<'a> Handler<'a> for TakeBack<'a> {
         report.is_store_assumed = request.to.is_none();
         report.block = request.block;
 
-        let added = state.added_units(&mut file, &report);
-        let is_paired = added != state.by_item(&state.units_in(&report.goods));
-        let fits = added.less(&state.by_item(&state.returnable_units(ix))).is_empty();
-        if has_left && is_paired && fits && state.has_room(&file, report.goods.len()) {
+        let new_units = state.added_units(&mut file, &report);
+        let is_paired = new_units != state.by_item(&state.units_in(&report.goods));
+        let is_returnable = new_units.less(&state.by_item(&state.returnable_units(ix))).is_empty();
+        if has_left && is_paired && is_returnable && state.has_room(&file, report.goods.len()) {
+            // Other reports account for some of the units, so book only this report's share.
             state.check_goods(&report.goods, MovementKind::Received)?;
             if let Some(block) = request.block {
                 state.check_new_hold(step, block)?;
             }
-            let position = file.content.reports.len();
-            let located = returned_to(
-                &state.tally_returns(&[&file.content.reports[..], &[report.clone()]].concat()),
-                position,
-            );
+            let reports = [&file.content.reports[..], &[report.clone()]].concat();
+            let arrived = returned_to(&state.tally_returns(&reports), file.content.reports.len());
             state.tally_order_request(step, ix, &mut file, report, request.to.as_ref());
             if let Some(block) = request.block {
-                state.block_returned(step, by, (block, content), located.lines());
+                state.block_returned(step, by, (block, content), arrived.lines());
             }
         } else {
             state.take_back(step, by, ix, returned, (&request.lines, &[]))?;

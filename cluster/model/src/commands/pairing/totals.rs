@@ -1,5 +1,5 @@
-//! Stores a file together with each reporter's totals, which the document shows. A phone needs them to tell the goods that others have
-//! reported from further ones.
+//! Stores a document's file of reports, and publishes each reporter's totals on the document. A client needs those totals to tell goods
+//! that others have already reported from additional goods.
 
 use super::file::{DocumentSlot, OpenFile};
 use crate::collections::btree::set_of;
@@ -15,7 +15,8 @@ use crate::{
 };
 
 impl OpenFile {
-    /// The totals with which a report that names its reporter is paired. It is added to any others.
+    /// By reporter and row, the totals that a new report with a named reporter would be paired with. A total that includes a report without
+    /// a named reporter is left out, because it is added and not paired. A till's sales are the exception: they always pair.
     fn pairable_totals(&self, act: Act) -> Vec<Reported> {
         let mut totals = Vec::new();
         let mut added = Units::default();
@@ -26,7 +27,7 @@ impl OpenFile {
             let unstated =
                 set_of(own.filter(|it| !it.is_stated && !is_sale).flat_map(|it| &it.goods).map(row_of));
             for (row, total) in self.reported_by(reporter, act).iter() {
-                // A till's sales pair with the sum of the others, of which these units are a part already.
+                // A till's sales pair with the sum of the other totals, so the units in `added` are already accounted for.
                 let qty = if is_sale { total.saturating_sub(added.of(row)) } else { total };
                 if unstated.contains(row) {
                     added.add(row, qty);
@@ -53,7 +54,7 @@ impl OpenFile {
 }
 
 impl Inventory {
-    /// If the totals of an open document change and nothing else does, an empty record tells the feed.
+    /// Stores a file if it has changed. If only the totals of an open document have changed, an empty record announces that on the feed.
     pub(super) fn store_file(&mut self, step: &mut Step, file: &OpenFile) {
         match file.document {
             DocumentSlot::Order(ix) => {
@@ -70,6 +71,7 @@ impl Inventory {
         }
     }
 
+    /// Stores an order's file and totals. If no order event announces the new totals, emits an empty one or just raises the version.
     fn store_order_file(&mut self, step: &mut Step, ix: OrderSlot, file: &OpenFile, packed: PackedReports) {
         let mut reported = file.pairable_totals(Act::HandOver);
         if !reported.is_empty() {
@@ -106,6 +108,7 @@ impl Inventory {
         self.emit_part_event(step, by, ix, kind, detail, None);
     }
 
+    /// Stores a transfer's file and totals. If it is open and no movement announces the new totals, writes an empty one.
     fn store_transfer_file(
         &mut self,
         step: &mut Step,
@@ -138,7 +141,7 @@ impl Inventory {
         });
     }
 
-    /// Writes a record on a transfer that changes no balance.
+    /// Writes a movement of zero units on a transfer, so that a report which books nothing still appears in the ledger.
     pub(super) fn announce_report(&mut self, step: &mut Step, by: Attribution<'_>, ix: TransferSlot) {
         let transfer = self.transfers.get(ix);
         self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, 0);

@@ -1,5 +1,5 @@
-//! A document takes in the events that arrived before it, together with what they have booked. The reports that model version 8
-//! kept in the table of recent records join it in the same way.
+//! *Adoption*: events that arrived before their order or transfer wait in the table of recent records. Opening the document's file adds
+//! them to it, together with their movements. Reports that model version 8 tracked in that table are adopted in the same way.
 
 use super::file::{DocumentSlot, OpenFile};
 use crate::collections::btree::{map_of, set_of};
@@ -12,7 +12,7 @@ use crate::wire::key::{filed_event_id, filed_record_id};
 use crate::{ArchiveId, Inventory, RowKey};
 
 impl Inventory {
-    /// The stored reports of a document, and those that wait for it.
+    /// Loads a document's stored reports, and adds the events that wait for it. [`Self::finish_adoption`] makes that permanent.
     pub(crate) fn open_file(&self, document: DocumentSlot) -> OpenFile {
         let mut file = self.stored_file(document);
         if !self.recent.has_indexed_events() {
@@ -20,9 +20,9 @@ impl Inventory {
         }
         let events =
             self.index_keys_of_document(document).into_iter().flat_map(|it| self.recent.events_under(it));
-        // Of two reports with one time, the one that has booked the goods keeps them.
-        let turn = |event: &TrackedEvent| event.standing().next().map_or(u64::MAX, |original| original.seq.0);
-        for ((_, id), event) in map_of(events.map(|(id, event)| ((turn(event), id), event))) {
+        // Adopt in order of booking, so that of two reports with the same time, the one that has booked the goods keeps them.
+        let rank = |event: &TrackedEvent| event.standing().next().map_or(u64::MAX, |original| original.seq.0);
+        for ((_, id), event) in map_of(events.map(|(id, event)| ((rank(event), id), event))) {
             if let Some(report) = self.as_filed(id, event, document)
                 && self.has_room(&file, report.goods.len())
             {
@@ -33,6 +33,7 @@ impl Inventory {
         file
     }
 
+    /// The keys under which events may wait for a document: its id, its reference, and an order's key for pairing in model version 8.
     fn index_keys_of_document(&self, document: DocumentSlot) -> Vec<IndexKey> {
         let mut keys = vec![IndexKey::document(self.document_id(document))];
         match document {
@@ -44,18 +45,14 @@ impl Inventory {
             DocumentSlot::Transfer(ix) => {
                 let transfer = self.transfers.get(ix);
                 let RowKey { store, item } = self.row_key(transfer.to);
-                keys.extend(
-                    transfer
-                        .tagged
-                        .reference
-                        .iter()
-                        .map(|it| ReferenceMatch::under(self.rules()).index_key(&store, &item, it)),
-                );
+                let matching = ReferenceMatch::under(self.rules());
+                keys.extend(transfer.tagged.reference.iter().map(|it| matching.index_key(&store, &item, it)));
             }
         }
         keys
     }
 
+    /// Converts a waiting event to a report whose shares are what it has booked. Returns `None` if it is voided or not for `document`.
     fn as_filed(&self, id: u128, event: &TrackedEvent, document: DocumentSlot) -> Option<FiledReport> {
         let report = event.report.as_ref().filter(|_| event.voids == 0)?;
         let mut filed = FiledReport::of_event(id, report, self.clock.utc().0)?;
@@ -94,7 +91,7 @@ impl Inventory {
         (!filed.goods.is_empty()).then_some(filed)
     }
 
-    /// Takes what a file has adopted out of the table of recent records.
+    /// Removes the adopted movements from their tracked events, and writes the markers by which a void or a reversal finds the file.
     pub(super) fn finish_adoption(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = file.document;
         for id in std::mem::take(&mut file.adopted) {
@@ -124,12 +121,8 @@ impl Inventory {
     /// Closes the notice of each event that its document now covers.
     pub(super) fn close_conflicts(&mut self, step: &mut Step, file: &mut OpenFile) {
         let document = self.document_id(file.document);
-        for report in file
-            .content
-            .reports
-            .iter_mut()
-            .filter(|it| it.has_conflict && !it.conflicts(file.explains_returns))
-        {
+        let reports = file.content.reports.iter_mut();
+        for report in reports.filter(|it| it.has_conflict && !it.conflicts(file.explains_returns)) {
             report.has_conflict = false;
             let mut event = self.recent.events().get(report.id).cloned().unwrap_or_default();
             if event.report.is_none() {

@@ -1,4 +1,5 @@
-//! Books the covered units of a filed report through the rules of its document.
+//! Books the part of a report's share that its document *covers*, as an ordinary fulfillment, return or transfer receipt. The payment of an
+//! immediate order has already sold its goods, so its hand-over (a *prepaid* one) at most changes the time of that sale.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +27,7 @@ pub struct SuspendedPicks {
 }
 
 impl Inventory {
-    /// Returns the units of `lines` that the document has taken.
+    /// Books as much of `lines` on the document as it accepts, and returns those units. A refusal covers nothing.
     pub(super) fn cover_lines(
         &mut self,
         step: &mut Step,
@@ -48,6 +49,7 @@ impl Inventory {
         self.units_in(&covered.unwrap_or_default())
     }
 
+    /// Fulfils `lines` up to the order's reserved units. Returns the covered lines, or `None` if the order refuses.
     fn cover_hand_over(
         &mut self,
         step: &mut Step,
@@ -57,9 +59,8 @@ impl Inventory {
     ) -> Option<Vec<Line>> {
         let order = self.orders.get(ix);
         let within = |limit: Units| {
-            Vec::from_iter(
-                lines.iter().filter_map(|line| part_of(line, limit.of(&row_of(line)).min(line.qty.get()))),
-            )
+            let capped = |line: &Line| part_of(line, limit.of(&row_of(line)).min(line.qty.get()));
+            Vec::from_iter(lines.iter().filter_map(capped))
         };
         // The payment of an immediate order has taken its goods off the books already.
         if !order.is_deferred() {
@@ -81,6 +82,7 @@ impl Inventory {
         Some(lines)
     }
 
+    /// Books `lines` as a return, up to the order's returnable units. Returns the covered lines, or `None` if the order refuses.
     fn cover_return(
         &mut self,
         step: &mut Step,
@@ -96,7 +98,7 @@ impl Inventory {
         }
         let mut origins = Vec::new();
         let mut covered = Vec::new();
-        // A return that names no store brings each unit back to its own, unless all of them have the same.
+        // If all lines arrive in one store, their units may have left from any store. Otherwise each must have left from its own.
         let to = Some(&lines[0].store).filter(|store| lines.iter().all(|line| line.store == **store));
         for line in lines {
             let mut rows = rows_by_item.get(&line.item).cloned().unwrap_or_default();
@@ -130,6 +132,7 @@ impl Inventory {
         Some(covered)
     }
 
+    /// Receives the line for the transfer's destination row. Returns that line, or `None` if there is none or the transfer refuses.
     fn cover_receipt(
         &mut self,
         step: &mut Step,
@@ -151,7 +154,8 @@ impl Inventory {
         units
     }
 
-    /// Leaves one fulfillment or return under the id of a request, with that request's content hash.
+    /// Keeps a request's retry recognisable after its report was rebooked. Drops the older, emptied fulfillments or returns with the
+    /// request's id, and gives the remaining ones its original content hash.
     pub(crate) fn keep_request_id(&mut self, ix: OrderSlot, report: &FiledReport) {
         let Some((part, content)) = &report.part else { return };
         macro_rules! keep_newest {
@@ -176,7 +180,7 @@ impl Inventory {
         });
     }
 
-    /// Lets the sale of an immediate order move to the time of its hand-over.
+    /// Moves an immediate order's sale to the time of this hand-over if a count requires it, and tracks the hand-over for late counts.
     pub(super) fn date_prepaid_share(
         &mut self,
         step: &mut Step,
@@ -196,6 +200,7 @@ impl Inventory {
         self.track_prepaid(step, report.id, event, handed_over);
     }
 
+    /// If `is_needed`, removes an order's picks until [`Self::resume_picks`], so that rebooking a hand-over does not consume them twice.
     pub(crate) fn suspend_picks(
         &mut self,
         document: DocumentSlot,
@@ -211,6 +216,7 @@ impl Inventory {
         Some(SuspendedPicks { order, picks, fulfilled: self.order_units(order, |line| line.confirmed) })
     }
 
+    /// Restores the picks, and consumes only those of the units that were newly fulfilled while they were suspended.
     pub(crate) fn resume_picks(&mut self, step: &mut Step, suspended: Option<SuspendedPicks>) {
         let Some(SuspendedPicks { order, picks, fulfilled }) = suspended else { return };
         self.change_order(order, |order| order.progress_mut().picks = picks);
@@ -218,7 +224,7 @@ impl Inventory {
         self.update_picks(step, Attribution::default(), order, &more.lines());
     }
 
-    /// Keeps the hand-over of the report `id`, in case a late count misses its goods or the report is taken back.
+    /// Tracks the prepaid hand-over of report `id`, because a late count or a void may have to change the time of its sale.
     pub(crate) fn track_prepaid(
         &mut self,
         step: &mut Step,
@@ -229,14 +235,12 @@ impl Inventory {
         if !handed_over.is_empty() {
             // The order has the report, so this record must not wait for it.
             let report = Some(Report { what: EventKind::Sale(None), ..report });
-            self.track_event(
-                step,
-                DerivedId::Prepaid(id).get(),
-                TrackedEvent { report, handed_over, ..TrackedEvent::default() },
-            );
+            let event = TrackedEvent { report, handed_over, ..TrackedEvent::default() };
+            self.track_event(step, DerivedId::Prepaid(id).get(), event);
         }
     }
 
+    /// Stops tracking the prepaid hand-over of report `id`, and moves its sale back to the payment.
     pub(super) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
         let id = DerivedId::Prepaid(id).get();
         if let Some(mut event) = self.recent.events().get(id).cloned() {

@@ -1,5 +1,5 @@
-//! Brings transfers and expected deliveries in line with their receipts. A receipt that has only a reference is divided among the
-//! deliveries with that reference, and each keeps its part.
+//! Reconciles transfers and expected deliveries with their receipts. Several deliveries to a row may share a reference, such as a delivery
+//! note number. A receipt that has only that reference is divided among them, and each delivery files its own part.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use crate::commands::Step;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::booking::units::{Units, line_of};
 use crate::commands::pairing::file::{DocumentSlot, OpenFile};
-use crate::commands::pairing::notices::TalliedLine;
+use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, Tally};
@@ -22,7 +22,7 @@ pub(super) const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;
 /// The deliveries to one row that share a reference, oldest first.
 pub type DeliveryFiles = Vec<(TransferSlot, OpenFile)>;
 
-/// The units that a transfer was to bring, less those that it has given up.
+/// The units that a transfer has brought or will still bring, excluding any excess over what was shipped.
 pub fn expected_units(transfer: &Transfer) -> u64 {
     (transfer.in_transit() + transfer.received).saturating_sub(transfer.excess())
 }
@@ -45,6 +45,7 @@ impl Inventory {
         tally_receipts(&file.content.reports, &delivery)
     }
 
+    /// Books each receipt's share on the transfer, up to its expected units unless a receipt allows an excess. Then updates its notice.
     pub(crate) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
         let tallies = self.tally_receipts(ix, file);
         let transfer = self.transfers.get(ix);
@@ -70,15 +71,12 @@ impl Inventory {
         let is_open = transfer.in_transit() > 0
             || (may_be_next && others().any(|other| self.transfers.get(other).in_transit() > 0));
         let lines = tallies.iter().map(|(row, tally)| TalliedLine { act: Act::Receipt, row, tally, is_open });
-        self.review_agreement(
-            step,
-            self.document_id(file.document),
-            &mut file.content.disagreement,
-            &Vec::from_iter(lines),
-        );
+        let document = self.document_id(file.document);
+        let finding = disagreement_in(document, &Vec::from_iter(lines));
+        self.schedule_review(step, document, &mut file.content.disagreement, finding);
     }
 
-    /// Whether a receipt without the transfer's id may be of its goods.
+    /// Whether a receipt that has only a reference can belong to this transfer, which must be uncancelled and have departed by then.
     pub(crate) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
@@ -107,12 +105,11 @@ impl Inventory {
         files
     }
 
-    /// Reconciles a transfer that has changed at `at_ms`. That can change which delivery another receipt belongs to.
+    /// Reconciles a transfer that changed at `at_ms`, and those with the same reference, because receipts may move between them.
     pub(crate) fn reconcile_delivery(
         &mut self,
         step: &mut Step,
         (ix, file): (TransferSlot, OpenFile),
-
         at_ms: i64,
     ) -> DeliveryFiles {
         let transfer = self.transfers.get(ix);
@@ -124,7 +121,7 @@ impl Inventory {
         files
     }
 
-    /// Follows the announcement or a change of a delivery, whose goods may have been reported already.
+    /// Reconciles a delivery that has just been announced or changed, because its goods may have been reported already.
     pub(crate) fn review_deliveries(&mut self, step: &mut Step, ix: TransferSlot) {
         self.review_deliveries_at(step, ix, self.clock.utc().0.0);
     }
@@ -135,6 +132,7 @@ impl Inventory {
         self.close_deliveries(step, files);
     }
 
+    /// Redistributes the receipts near `at_ms` among deliveries that share a reference, and then books each delivery's reports.
     pub(crate) fn reconcile_deliveries(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
         if files.len() > 1 {
             self.divide_receipts(step, files, at_ms);
@@ -148,10 +146,11 @@ impl Inventory {
         files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
     }
 
-    /// Divides the receipts around `at_ms` that have only the reference.
+    /// Redistributes the reference-only receipts near `at_ms` among the deliveries in `files`. It takes their goods out of all files, then
+    /// assigns them again in order of occurrence. The caller books the result.
     fn divide_receipts(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
         let row = self.row_key(self.transfers.get(files[0].0).to);
-        // Each receipt has its units, and the position of the last delivery that had any.
+        // By receipt id: the report, its total units, and the position of the last delivery that had a part of it (its `home`).
         let mut receipts: BTreeMap<u128, (FiledReport, u64, usize)> = BTreeMap::new();
         for (position, (_, file)) in files.iter_mut().enumerate() {
             for part in &mut file.content.reports {
@@ -182,11 +181,8 @@ impl Inventory {
             if receipt.event.is_some() && self.recent.events().get(receipt.id).is_none() {
                 // A void finds the other deliveries through the reference in this record.
                 let report = receipt.as_event(&row.store, self.document_id(files[home].1.document));
-                self.track_event(
-                    step,
-                    receipt.id,
-                    TrackedEvent { report: Some(report), ..TrackedEvent::default() },
-                );
+                let event = TrackedEvent { report: Some(report), ..TrackedEvent::default() };
+                self.track_event(step, receipt.id, event);
             }
             for ((_, file), qty) in files.iter_mut().zip(parts) {
                 if qty > 0 && file.report_mut(receipt.id).is_none() {
@@ -209,6 +205,7 @@ impl Inventory {
         }
     }
 
+    /// Summarises what a delivery expects and has received, for [`divide`].
     fn vacancy(&self, ix: TransferSlot, file: &OpenFile, row: &RowKey) -> Vacancy {
         let tallies = self.tally_receipts(ix, file);
         let tally = tallies.get(row);

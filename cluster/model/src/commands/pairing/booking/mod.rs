@@ -1,5 +1,5 @@
-//! Books the shares of filed reports, and takes back those that have changed. A reversal and the booking that replaces it occur at
-//! the times of their reports, so counts in between stay right.
+//! Books each filed report's *share*: its units that no earlier report accounts for. When a share changes, the report's old movements are
+//! reversed and new ones are booked. Both are dated at the time of the report, so that counts in between stay correct.
 
 mod cover;
 pub mod deliveries;
@@ -28,7 +28,7 @@ pub enum Unbooking<'a> {
 }
 
 impl Inventory {
-    /// Gives each report of `act` its `wanted` shares.
+    /// Changes the shares of the reports of `act` to `wanted`. Reverses the changed reports newest first, then books them oldest first.
     fn rebook_reports(&mut self, step: &mut Step, file: &mut OpenFile, act: Act, mut wanted: Vec<Shares>) {
         let document = file.document;
         let is_reversible = |report: &FiledReport| self.check_unbookable(step, report).is_ok();
@@ -56,13 +56,14 @@ impl Inventory {
         self.resume_picks(step, picks);
     }
 
+    /// Checks that all movements that are booked for `report` can be reversed.
     pub(crate) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
         reversible_groups(report.act, &report.booked)
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
 
-    /// Plans a reversal that was checked before others were booked. Only a total at its limit can refuse it now, and the next count then
-    /// corrects the row.
+    /// Plans reversals that were validated earlier in this command. Returns `None` if the bookings since then have taken a row's total to
+    /// its limit. The movements then stay, and the next count corrects the row.
     pub(crate) fn plan_checked_reversals<'a>(
         &self,
         step: &Step,
@@ -77,7 +78,7 @@ impl Inventory {
         planned.ok()
     }
 
-    /// Takes back all that is booked for a report which has passed [`Self::check_unbookable`].
+    /// Reverses all movements of a report and clears its shares. The report must have passed [`Self::check_unbookable`].
     pub(crate) fn unbook_report(
         &mut self,
         step: &mut Step,
@@ -106,6 +107,7 @@ impl Inventory {
         for originals in reversible_groups(report.act, &booked) {
             let Some(planned) = self.plan_checked_reversals(step, originals) else { continue };
             self.book_reversals(step, by, &planned, void, content);
+            // Remove the emptied fulfillment or return, unless a request's retry must still find it under its id.
             match planned.first().map(|it| it.reopening) {
                 Some(reopening)
                     if report.part.is_none() && (report.event.is_some() || reopening.reserves()) =>
@@ -126,7 +128,8 @@ impl Inventory {
         }
     }
 
-    /// Books the shares of a report at `time`, and lowers `covered` to what the document has taken.
+    /// Books a report's shares at `time`: first on the document, and the rest as plain movements. Lowers each `covered` to what the
+    /// document has accepted. `has_waited` means that the report arrived before the current command.
     pub(crate) fn book_shares(
         &mut self,
         step: &mut Step,
@@ -146,14 +149,15 @@ impl Inventory {
             debug_assert!(covered.of(row) <= share.covered, "a document takes at most what it is offered");
             share.covered = covered.of(row);
         }
-        let what = match report.act {
+        let plain_kind = match report.act {
             Act::HandOver => EventKind::Sale(None),
             Act::Return => EventKind::Return(None),
             Act::Receipt => EventKind::Delivery(None),
         };
-        self.book_plain(step, report.by(), &what, lines_with(report, |share| share.units - share.covered));
+        let uncovered = lines_with(report, |share| share.units - share.covered);
+        self.book_plain(step, report.by(), &plain_kind, uncovered);
         self.date_report(step, first, report, time);
-        // The ledger names the document of the other movements.
+        // Only plain movements need a marker, because the others name their document in the ledger.
         for original in report.booked.iter().filter(|it| it.document.is_none()) {
             self.mark_document(filed_record_id(original.seq), document);
         }
@@ -182,7 +186,7 @@ impl Inventory {
     }
 }
 
-/// The movements of a booking that are reversed together. A transfer takes back one at a time, and its excess first.
+/// Splits a booking into groups that are each reversed together. A receipt's movements go one by one, last (the excess) first.
 pub(super) fn reversible_groups(act: Act, booked: &[Original]) -> impl Iterator<Item = &[Original]> {
     booked.rchunks(if act == Act::Receipt { 1 } else { usize::MAX })
 }

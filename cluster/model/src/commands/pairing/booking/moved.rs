@@ -1,5 +1,5 @@
-//! A store may hand over units that have meanwhile moved to another store, for example because its count of the emptied shelf arrived
-//! first. The units then move back, so that the other store does not ship them again.
+//! A store may hand over units that the order has meanwhile moved to another store, for example because the count of the emptied shelf
+//! arrived first. The order then *reclaims* them: the reservation moves back, so that the other store does not ship them again.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,8 @@ use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
 pub type Move = (Line, RowKey);
 
 impl Inventory {
-    /// The moves back that give each row as many of its `needed` open units as it once had.
+    /// Plans the moves that bring each row's open units up to `needed`. A row gets back at most what was moved out of it, and only from
+    /// rows that units were moved into and that do not need them.
     pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
         let order = self.orders.get(ix);
         if order.tagged.rare.moved_out.is_empty() || !order.awaits_fulfillment() {
@@ -25,10 +26,8 @@ impl Inventory {
         let spare = open.less(needed);
         let mut donors: BTreeMap<ItemId, Vec<(RowKey, u64)>> = BTreeMap::new();
         for (row, qty) in self.units_in(&order.tagged.rare.moved_in).iter() {
-            donors
-                .entry(self.final_id(&row.item).clone())
-                .or_default()
-                .push((row.clone(), qty.min(spare.of(row))));
+            let item = self.final_id(&row.item).clone();
+            donors.entry(item).or_default().push((row.clone(), qty.min(spare.of(row))));
         }
         let mut moves = Vec::new();
         for (row, missing) in needed.less(&open).iter() {
@@ -43,6 +42,7 @@ impl Inventory {
         moves
     }
 
+    /// Applies [`Self::moves_back`], and records the moves so that they can be undone if the hand-over is voided.
     pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
         let moves = self.moves_back(ix, needed);
         let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
@@ -51,7 +51,7 @@ impl Inventory {
         }
     }
 
-    /// Moves reclaimed units away again if their hand-over no longer stands. Returns whether any have moved.
+    /// Undoes the reclaiming of units that are open again, because their hand-over was taken back. Returns whether any have moved.
     pub(super) fn give_back_reclaimed(&mut self, step: &mut Step, ix: OrderSlot) -> bool {
         let reclaimed = &self.orders.get(ix).tagged.rare.reclaimed;
         if reclaimed.is_empty() {
@@ -74,7 +74,7 @@ impl Inventory {
         has_moved
     }
 
-    /// Moves open units whatever is available. Returns whether the order has changed.
+    /// Moves an order's open units between rows by replacing its hold, even if the target lacks stock. Returns whether that succeeded.
     pub(crate) fn move_units(
         &mut self,
         step: &mut Step,

@@ -1,5 +1,5 @@
-//! Brings an order in line with its reports. Goods that have left win over the order's state: a hand-over takes its own store's
-//! units, then units that were moved away from that store, and any excess is a plain sale.
+//! Reconciles an order with its reports of hand-overs and returns. Goods that have physically left are always booked: a hand-over takes the
+//! order's units in its own store, then units that were moved away from that store. Any excess is *uncovered*, and is a plain sale.
 
 use super::Unbooking;
 use crate::commands::Step;
@@ -15,6 +15,7 @@ use crate::tables::{IndexKey, OrderSlot};
 use crate::{ArchiveId, HoldKind, Inventory, OrderId, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
+    /// Rebooks an order's hand-overs and then its returns to match its reports, and updates its held refunds and notices.
     pub(crate) fn reconcile_order(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
         let returns = self.tally_returns(&file.content.reports);
         let mut hand_overs = self.tally_hand_overs(ix, file, &returns);
@@ -38,9 +39,10 @@ impl Inventory {
         let back = self.by_item(&tallied_units(&returns).less(&file.covered(Act::Return)));
         file.explains_returns = back.less(&sold).is_empty();
 
+        // Look for something that an operator should check. Only the first finding is kept.
         let mut open = self.open_to_hand_over(ix, file);
         if file.content.disagreement.is_some() {
-            // Cancelling the rest does not settle a doubt.
+            // Cancelled units still count as open here, so that a cancellation does not close an existing finding.
             for (row, qty) in self.order_units(ix, |line| line.released).iter() {
                 open.add(row, qty);
             }
@@ -49,7 +51,7 @@ impl Inventory {
         let returned = booked_returns(&returns, &|item| self.final_id(item).clone());
         let mut lines = Vec::new();
         for (row, tally) in &hand_overs {
-            // Beside a return, a store's much later report may be an exchange.
+            // If the item was also returned, a much later report from the store may be an exchange and not a duplicate.
             let has_later_store_report = tally.allotments.iter().any(|it| {
                 it.claim.reporter != Reporter::System
                     && it.claim.at_ms.abs_diff(tally.allotments[0].claim.at_ms) > VISIT_MS
@@ -100,7 +102,7 @@ impl Inventory {
         tally_returns(reports, &|item| self.final_id(item).clone())
     }
 
-    /// What the buyer has yet to get, if the order is at that stage.
+    /// The units that the buyer has yet to receive. Empty unless the order awaits fulfillment or is paid.
     fn open_to_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Units {
         let order = self.orders.get(ix);
         if order.awaits_fulfillment() {
@@ -112,6 +114,7 @@ impl Inventory {
         }
     }
 
+    /// Books the tallied hand-overs. The order can cover its open units, plus those that its reports have covered so far.
     fn book_hand_overs(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile, tallies: &Tallies) {
         let mut capacity = self.open_to_hand_over(ix, file);
         for (row, qty) in file.covered(Act::HandOver).iter() {
@@ -121,6 +124,7 @@ impl Inventory {
         self.rebook_reports(step, file, Act::HandOver, wanted);
     }
 
+    /// Books the tallied returns. By item, the order can cover its returnable units, plus those that its reports have covered so far.
     fn book_returns(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile, tallies: &Tallies) {
         if tallies.is_empty() {
             return;
@@ -136,15 +140,15 @@ impl Inventory {
         self.review_returns(ix);
     }
 
-    /// Records the goods that have left without the order taking them, which decide whether its refunds are held.
+    /// Stores on the order the goods that have left without being covered by it, because they decide whether its refunds are held.
     fn record_uncovered(&mut self, step: &mut Step, ix: OrderSlot, file: &OpenFile, uncovered: &Units) {
         if uncovered.is_empty() && self.orders.get(ix).tagged.rare.uncovered.is_empty() {
             return;
         }
         // A receipt with the order's number also lists whatever else the customer has bought.
         let ordered = self.items_of_order(ix);
-        let told = [Reporter::Staff, Reporter::System].map(|it| file.reported_by(it, Act::HandOver));
-        // But if a till that names itself has nothing else, those goods may be a substitute.
+        let non_till = [Reporter::Staff, Reporter::System].map(|it| file.reported_by(it, Act::HandOver));
+        // But if nothing is fulfilled, and named reporters have reported only items that were not ordered, those may be a substitute.
         let handed_over = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
         let may_be_substitute = self.order_units(ix, |line| line.confirmed).is_empty()
             && handed_over.clone().all(|it| it.is_stated)
@@ -153,7 +157,7 @@ impl Inventory {
         for (row, qty) in uncovered.iter() {
             if may_be_substitute
                 || ordered.contains(self.final_id(&row.item))
-                || told.iter().any(|units| units.of(row) > 0)
+                || non_till.iter().any(|units| units.of(row) > 0)
             {
                 goods.add(row, qty);
             }
@@ -166,7 +170,7 @@ impl Inventory {
         self.review_held_refunds(step, ix);
     }
 
-    /// Takes back the hand-overs on `row`, so that its line can change before they are booked again.
+    /// Reverses the hand-overs on `row`, so that the order's line can be changed before they are booked again.
     pub(crate) fn unbook_hand_overs(&mut self, step: &mut Step, file: &mut OpenFile, row: &RowKey) {
         self.finish_adoption(step, file);
         for report in file.content.reports.iter_mut().rev() {
@@ -179,7 +183,7 @@ impl Inventory {
         }
     }
 
-    /// Ends the conflicts of voids that left an order with returns of goods which had not left.
+    /// Closes the conflicts of voids that left the order with more units returned than fulfilled, if that is no longer so.
     fn settle_early_returns(&mut self, step: &mut Step, order: OrderId) {
         let waiting = self.recent.events_under(IndexKey::document(ArchiveId::Order(order)));
         for id in Vec::from_iter(waiting.filter_map(|(id, event)| event.voided_event().map(|_| id))) {

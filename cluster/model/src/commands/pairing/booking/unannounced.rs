@@ -1,11 +1,11 @@
-//! Goods that nobody has announced have no document to keep their reports. Their receipts wait under their reference, and are
-//! tallied there if they have several reporters.
+//! Pairs the receipts of *unannounced* goods, for which no transfer or expected delivery exists. With no document to file them, they wait
+//! as tracked events under their reference. If staff and the till each report 24 units under one reference, only 24 stay booked.
 
 use super::deliveries::NEXT_DELIVERY_MS;
 use crate::collections::btree::map_of;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::booking::units::line_of;
-use crate::commands::pairing::notices::TalliedLine;
+use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
 use crate::commands::reversals::reversal::OnReturned;
 use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
@@ -18,7 +18,7 @@ use crate::tables::{IndexKey, RowSlot, TrackedEvent};
 use crate::{Inventory, Original, Reason, ReasonCode};
 
 impl Inventory {
-    /// Follows the arrival or the removal of a receipt that has only a reference.
+    /// Pairs the waiting receipts again after `receipt` was added or removed. Does nothing unless it has only a reference.
     pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
         let (EventKind::Delivery(None), Some(reference), Some(time)) =
             (&receipt.what, &receipt.reference, receipt.occurred_at)
@@ -28,17 +28,13 @@ impl Inventory {
         for (item, _) in &receipt.goods {
             let item = self.stocked_as(&receipt.store, item);
             if let Some(row) = self.find_row(&receipt.store, &item).filter(|_| self.rules().filed_reports) {
-                self.tally_unannounced(
-                    step,
-                    row,
-                    ReferenceMatch::under(self.rules()).index_key(&receipt.store, &item, reference),
-                    time.0,
-                );
+                let key = ReferenceMatch::under(self.rules()).index_key(&receipt.store, &item, reference);
+                self.tally_unannounced(step, row, key, time.0);
             }
         }
     }
 
-    /// The units of a waiting receipt on `row` that it has booked, and those that others have.
+    /// Returns a waiting receipt's units on `row` as (booked by itself, paired with other receipts).
     fn waiting_units(&self, event: &TrackedEvent, row: RowSlot) -> (u64, u64) {
         let key = self.row_key(row);
         let booked =
@@ -48,6 +44,7 @@ impl Inventory {
         (booked.sum(), paired.sum())
     }
 
+    /// Tallies the receipts near `at_ms` that wait under `key`. If several reporters are involved, rebooks those whose share has changed.
     fn tally_unannounced(&mut self, step: &mut Step, row: RowSlot, key: IndexKey, at_ms: i64) {
         let waiting = self.recent.events_under(key).filter(|(_, event)| event.is_pending);
         let by_arrival = map_of(
@@ -95,11 +92,12 @@ impl Inventory {
             tally: &tally,
             is_open: tally.apart_ms > NEXT_DELIVERY_MS,
         };
-        // Nothing stores the earlier finding, so this one replaces any.
-        self.review_agreement(step, key.as_document(), &mut Some(0), &[line]);
+        // No file stores the hash of the previous finding. `Some(0)` stands in for it, so that any earlier notice is replaced.
+        let finding = disagreement_in(key.as_document(), &[line]);
+        self.schedule_review(step, key.as_document(), &mut Some(0), finding);
     }
 
-    /// Leaves `units` of the `reported` ones booked for a waiting receipt.
+    /// Reverses a waiting receipt's booking on `row`, and books `units` instead. The rest of its `reported` units count as paired.
     fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
         let Some(mut event) = self.recent.events().get(id).cloned() else {
             debug_assert!(false, "the tally has only stored events");
@@ -119,9 +117,8 @@ impl Inventory {
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
         self.book_reversals(step, by, &planned, None, MATCHED);
         let lines = Vec::from_iter(line_of(&key, units));
-        event
-            .booked
-            .extend(self.book_unfiled(step, &report, &lines, report.occurred_at, true).unwrap_or_default());
+        let rebooked = self.book_unfiled(step, &report, &lines, report.occurred_at, true);
+        event.booked.extend(rebooked.unwrap_or_default());
         step.link_movements(first);
         event.paired.retain(|(other, _)| self.current_slot(*other) != row);
         event.paired.extend((reported > units).then_some((row, reported - units)));

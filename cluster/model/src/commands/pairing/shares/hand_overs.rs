@@ -19,6 +19,7 @@ pub struct OrderLines {
     pub is_prepaid: bool,
 }
 
+/// Tallies the hand-overs of each row. The item's `returns` separate those that must not be paired with each other.
 pub fn tally_hand_overs(
     reports: &[FiledReport],
     order: &OrderLines,

@@ -16,7 +16,8 @@ use crate::{ItemId, RowKey};
 /// Gives the id that an item has once every merge has finished.
 pub type FinalId<'a> = &'a dyn Fn(&ItemId) -> ItemId;
 
-/// By report, the shares that `tallies` give it. `cover` says how many of some units the document takes.
+/// Turns the tallies of all rows into each report's shares. `cover(row, units)` returns how many of those units the document takes. It is
+/// called in order of occurrence, so the earliest reports are covered first.
 pub fn shares_of(
     reports: &[FiledReport],
     tallies: &Tallies,
@@ -37,8 +38,8 @@ pub fn shares_of(
     shares
 }
 
-/// The positions of the reports whose shares change. One that cannot be reversed any more, for example because its row has been
-/// removed, keeps its units, and the others get that many fewer.
+/// Returns the positions of the reports that must be rebooked to get their `wanted` shares. An irreversible report, such as one whose row
+/// was removed, keeps its units, and the others' `wanted` shares are reduced by that many.
 pub fn changed_shares(
     reports: &[FiledReport],
     act: Act,

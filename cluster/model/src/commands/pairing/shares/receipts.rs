@@ -22,7 +22,7 @@ pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Talli
             line.qty = delivery.expected;
             line.unfiled = delivery.unfiled;
         }
-        // Booking blocked goods again would block them again, although they may have been written off since.
+        // Keep the order of arrival, so that nothing is rebooked. That would block the goods again, even if they were written off since.
         if delivery.is_blocked {
             let mut latest_ms = i64::MIN;
             for claim in &mut claims {
@@ -35,7 +35,7 @@ pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Talli
     tallies
 }
 
-/// The units of a receipt that one of several deliveries can take.
+/// The state of one delivery that determines how much of a receipt it can take.
 pub struct Vacancy {
     pub expected: u64,
     pub booked: u64,
@@ -44,8 +44,9 @@ pub struct Vacancy {
     pub latest_ms: Option<i64>,
 }
 
-/// By delivery, its part of a receipt. The units are first those that others have just reported, then those of open deliveries, and
-/// then those that others reported long ago, each oldest first. An excess goes to the last delivery that got any, or stays at `home`.
+/// Divides the `total` units of a receipt among deliveries, and returns each one's part. Three passes go over the deliveries, oldest first:
+/// pair with recent reports of others, fill open deliveries, and pair with older reports. Any excess goes to the last delivery that got
+/// units, or else to the one at position `home`.
 pub fn divide(
     receipt: &FiledReport,
     total: u64,

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::FinalId;
-use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, tally, untold_by};
+use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, missed_by, tally};
 use crate::commands::booking::units::{Units, row_of};
 use crate::tables::reports::{Act, FiledReport};
 use crate::{ItemId, Reporter, RowKey};
@@ -12,6 +12,8 @@ use crate::{ItemId, Reporter, RowKey};
 /// The position of a claim whose units are booked on another row.
 const BOOKED_ELSEWHERE: usize = usize::MAX;
 
+/// Tallies the returns of each row. A return without a stated store first pairs with reports in the store that it left from, then with
+/// reports in other stores. Its remaining units are booked in the store that it left from.
 pub fn tally_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Tallies {
     let mut claims = claims_of(reports, |report| report.act == Act::Return && !report.is_store_assumed);
     let mut rows_by_item: BTreeMap<ItemId, Vec<RowKey>> = BTreeMap::new();
@@ -22,16 +24,16 @@ pub fn tally_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Tallies 
         for line in &report.goods {
             let assumed = row_of(line);
             let mut claim = Claim::of(position, report, line.qty.get());
-            let unpaired_here = claims.get(&assumed).map_or(0, |known| untold_by(known, claim.reporter));
+            let unpaired_here = claims.get(&assumed).map_or(0, |known| missed_by(known, claim.reporter));
             let mut unplaced = claim.qty.saturating_sub(unpaired_here);
             // A block cannot follow its units to another store, so they stay where they are booked.
             let pinned = report.block.and(report.shares.get(&assumed)).map_or(0, |share| share.units);
             let rows = rows_by_item.get(&final_id(&line.item)).into_iter().flatten();
             for row in rows.filter(|row| **row != assumed) {
                 let known = claims.entry(row.clone()).or_default();
-                let paired = untold_by(known, claim.reporter).min(unplaced);
+                let paired = missed_by(known, claim.reporter).min(unplaced);
                 let moved = paired.min(claim.qty.saturating_sub(pinned));
-                // The store's own reports book the units.
+                // Date the claim after the store's own reports, so that those book the units.
                 let at_ms =
                     known.iter().fold(claim.at_ms, |latest, it| latest.max(it.at_ms.saturating_add(1)));
                 let undated = Claim { is_dated: false, ..claim };
@@ -90,7 +92,8 @@ pub fn returned_to(returns: &Tallies, position: usize) -> Units {
     units
 }
 
-/// The start of each visit that follows an exchange. Its return is of the replacement, and does not pair with the first.
+/// Returns an empty claim just before each visit that follows an exchange, which starts a new round in the tally. A return in such a visit
+/// is of the replacement, so it must not pair with the first return.
 fn visits_after_exchanges(sales: &[Claim], returns: &[Claim]) -> Vec<Claim> {
     let mut returns = Vec::from_iter(
         returns.iter().copied().filter(|it| it.report != BOOKED_ELSEWHERE && !sales.is_empty()),

@@ -6,8 +6,9 @@
 //! | receipts on a row's route that name no reporter, beside those that do | the largest total |
 //! | any others | their sum, up to the larger of the line's quantity and the largest total |
 //!
-//! The reports are added in the order in which they occurred, and each one's share is what it adds to the result. Paired units
-//! therefore count as of their earliest report.
+//! The reports are added in the order in which they occurred, and each one's share is what it adds to the result. If staff report 3 and the
+//! till then reports 5, their shares are 3 and 2. A *claim* is one report's quantity on the line. A return starts a new *round* of claims,
+//! which do not pair with earlier ones. In an *exchange*, the till sells a replacement for returned goods in the same visit.
 
 use std::collections::BTreeMap;
 
@@ -48,6 +49,7 @@ impl Claim {
     }
 }
 
+/// Groups the lines of the selected reports by row.
 pub fn claims_of(reports: &[FiledReport], is_selected: impl Fn(&FiledReport) -> bool) -> Claims {
     let mut claims = Claims::new();
     for (position, report) in reports.iter().enumerate().filter(|(_, report)| is_selected(report)) {
@@ -123,6 +125,7 @@ struct Round {
 }
 
 impl Round {
+    /// The units that this round's reports stand for together, by the table in the module's introduction.
     fn booked(&self) -> u64 {
         let mut totals = self.totals;
         #[cfg(feature = "planted-bugs")]
@@ -132,7 +135,7 @@ impl Round {
         let rung_up = if self.act == Act::HandOver { std::mem::take(&mut totals[TILL]) } else { 0 };
         let mut stated = 0;
         let mut unstated = self.unfiled;
-        // Whoever uses the document's own route has seen what was booked before.
+        // An unnamed caller of the document's own route has seen the unfiled units, so its total comes on top of them.
         let mut largest =
             self.unfiled.saturating_add(if self.is_stated[SYSTEM] { 0 } else { totals[SYSTEM] });
         // Without a name, a till's event and a receipt on the row's route cannot be told apart.
@@ -150,6 +153,7 @@ impl Round {
         unstated.saturating_add(stated).min(self.qty.max(largest)).max(rung_up)
     }
 
+    /// Whether some units were paired, and a reporter's total differs from what is booked.
     fn differs(&self) -> bool {
         let booked = self.booked();
         let is_paired = self.totals.into_iter().fold(self.unfiled, u64::saturating_add) > booked;
@@ -165,6 +169,7 @@ impl Round {
     }
 }
 
+/// Computes how many units each claim books. Goes through the rounds in order, and gives each claim the increase in its round's result.
 pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
     let mut tally = Tally { latest_ms: i64::MIN, ..Tally::default() };
     let mut round =
@@ -176,7 +181,7 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         tally.latest_ms = tally.latest_ms.max(claim.at_ms);
     }
     claims.sort_by_key(|claim| (claim.at_ms, claim.report));
-    // What comes back has left before. If no report says so, the first without a time is that hand-over.
+    // Goods must leave before they are returned. If no claim precedes the first return, move the first undated one before it.
     if let Some(returned) = line.returns.first()
         && claims.first().is_some_and(|claim| claim.at_ms >= returned.at_ms)
         && let Some(position) = claims.iter().position(|claim| !claim.is_dated)
@@ -184,8 +189,8 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         claims[position].at_ms = returned.at_ms.saturating_sub(1);
         claims[..=position].rotate_right(1);
     }
-    // By reporter, the units of earlier rounds that it has not told of.
-    let mut untold = Totals::default();
+    // By reporter, the units of earlier rounds that it has not reported. Its late claims pair with these first.
+    let mut missed = Totals::default();
     for RoundClaims { claims, returned } in rounds_of(line, &claims) {
         let first = tally.allotments.len();
         for claim in claims {
@@ -196,23 +201,24 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             let may_confirm =
                 claim.is_stated && (line.act, claim.reporter) == (Act::HandOver, Reporter::Staff);
             let is_on_time = claim.is_dated && claim.reporter != Reporter::System && !may_confirm;
-            let late = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
+            let late_units = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
                 (true, _) => 0,
                 (false, true) => claim.qty,
                 (false, false) => claim.qty.saturating_sub(round.qty.saturating_sub(before)),
             };
-            let late = late.min(untold[reporter]);
-            untold[reporter] -= late;
-            // Only a person can tell that from the hand-over of a replacement.
-            tally.differs |= may_confirm && claim.is_dated && late > 0;
-            round.totals[reporter] = round.totals[reporter].saturating_add(claim.qty - late);
+            let late_units = late_units.min(missed[reporter]);
+            missed[reporter] -= late_units;
+            // Only a person can tell such a confirmation from the hand-over of a replacement.
+            tally.differs |= may_confirm && claim.is_dated && late_units > 0;
+            round.totals[reporter] = round.totals[reporter].saturating_add(claim.qty - late_units);
             let units = round.booked() - before;
-            debug_assert!(units <= claim.qty - late, "a report books at most what it reports");
-            if units < claim.qty - late {
+            debug_assert!(units <= claim.qty - late_units, "a report books at most what it reports");
+            if units < claim.qty - late_units {
                 tally.apart_ms = tally.apart_ms.max(time_since_other(&tally.allotments[first..], claim));
             }
             tally.allotments.push(Allotment { claim, units, exchanged: 0 });
         }
+        // Units that only the till reports after a return replace the returned goods, and do not count against the order.
         let booked = round.booked();
         let mut ordered = booked;
         let without_till = Round { totals: [0, round.totals[STAFF], round.totals[SYSTEM], 0], ..round };
@@ -223,18 +229,18 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
             ordered -= allotment.exchanged;
         }
         debug_assert_eq!(exchanged, 0, "the exchanged units are among the round's own");
-        // More than has come back and is open may be a late ring-up of the earlier goods.
+        // If the till sells more than is returned or open, it may be entering the earlier goods late. This forces an urgent notice.
         let may_be_new = line.returns.iter().fold(round.qty, |sum, it| sum.saturating_add(it.qty));
-        if line.act == Act::HandOver && untold[TILL] > 0 && round.totals[TILL] > may_be_new {
+        if line.act == Act::HandOver && missed[TILL] > 0 && round.totals[TILL] > may_be_new {
             tally.apart_ms = u64::MAX;
         }
-        // A return that only one reporter tells of may be its late entry of an earlier one.
+        // A return with a single reporter who missed an earlier one may be a late entry of that earlier return.
         let is_sole = round.totals.iter().filter(|total| **total > 0).count() == 1;
-        let has_gap = round.totals.iter().zip(untold).any(|(total, untold)| *total > 0 && untold > 0);
+        let has_gap = round.totals.iter().zip(missed).any(|(total, missed)| *total > 0 && missed > 0);
         tally.differs |= line.act == Act::Return && is_sole && has_gap;
         tally.differs |= round.differs() && ordered == booked;
-        for (untold, total) in untold.iter_mut().zip(round.totals) {
-            *untold = untold.saturating_add(ordered.saturating_sub(total).saturating_sub(round.unfiled));
+        for (missed, total) in missed.iter_mut().zip(round.totals) {
+            *missed = missed.saturating_add(ordered.saturating_sub(total).saturating_sub(round.unfiled));
         }
         round = Round { qty: round.qty.saturating_sub(ordered), unfiled: 0, totals: [0; 4], ..round };
     }
@@ -288,14 +294,16 @@ fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
     rounds
 }
 
-/// Whether a hand-over occurred after a return. The two lines of an exchange may have the time of their receipt.
+/// Whether `claim` occurred after a return. A till's sale at the same instant (on one receipt) does if it is not the line's first
+/// hand-over, whose time is `first_ms`, or if it was filed after the return.
 fn follows(claim: Claim, returned: Claim, first_ms: i64) -> bool {
     let is_same_receipt = claim.reporter == Reporter::Till && claim.at_ms == returned.at_ms;
     claim.at_ms > returned.at_ms
         || (is_same_receipt && (first_ms < claim.at_ms || claim.report > returned.report))
 }
 
-/// Whether a sale just before a return is its replacement. It would otherwise pair with a hand-over of an earlier visit.
+/// Whether the till's sale at `position` is the replacement for a return just after it. That is assumed if nobody else reports a hand-over
+/// in those minutes, and the sale would otherwise pair with a hand-over of an earlier visit.
 fn leads_exchange(claims: &[Claim], position: usize, returned: Claim) -> bool {
     let sale = claims[position];
     let is_near = |other: &Claim| other.at_ms.abs_diff(sale.at_ms) <= EXCHANGE_LEAD_MS;
@@ -305,11 +313,11 @@ fn leads_exchange(claims: &[Claim], position: usize, returned: Claim) -> bool {
     let is_accompanied =
         claims.iter().any(|other| other.reporter != Reporter::Till && other.is_dated && is_near(other));
     let earlier = &claims[..claims[..position].partition_point(|other| !is_near(other))];
-    !is_accompanied && untold_by(earlier, Reporter::Till) > 0
+    !is_accompanied && missed_by(earlier, Reporter::Till) > 0
 }
 
 /// The units of a row that others have reported, and `reporter` has not.
-pub fn untold_by(claims: &[Claim], reporter: Reporter) -> u64 {
+pub fn missed_by(claims: &[Claim], reporter: Reporter) -> u64 {
     let mut totals = [0_u64; 3];
     for claim in claims {
         totals[claim.reporter as usize] = totals[claim.reporter as usize].saturating_add(claim.qty);
