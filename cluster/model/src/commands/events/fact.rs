@@ -1,4 +1,5 @@
-//! Reports a sale, a receipt or a count of one item. `rows::facts` books it, unless it is for a kit, an order or a delivery.
+//! The command that reports a *fact*: a sale, a receipt or a count of one item that has already happened. `rows::facts` books it, unless it
+//! is for a kit, an order or a delivery.
 
 use crate::commands::booking::lines::{merge_lines, part_of};
 use crate::commands::pairing::notices::notify_of_unknown_order;
@@ -43,7 +44,8 @@ impl<'a> Handler<'a> for ReportFact<'a> {
 }
 
 impl Inventory {
-    /// With `may_match`, a receipt settles the delivery that its reference names.
+    /// Books a fact. A plain item on an existing row takes the fast path. Otherwise kits are expanded, and the fact is matched with its
+    /// order. With `may_match`, a receipt is also matched with the delivery that its reference names.
     pub(super) fn report_fact(
         &mut self,
         step: &mut Step,
@@ -63,11 +65,12 @@ impl Inventory {
             && self.rules().pending_matches
             && receipt == Some(ReceiptKind::Delivery)
             && fact.reference.is_some();
-        let may_ring_up = receipt != Some(ReceiptKind::Delivery)
+        let may_name_order = receipt != Some(ReceiptKind::Delivery)
             && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
         let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
-        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
+        let is_fast_path = is_plain && !may_match && !may_name_order;
+        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_fast_path) {
             self.book_change(step, by, ix, fact, qty, receipt)?;
             return Ok(Success::applied(ix.slot()));
         }
@@ -75,7 +78,8 @@ impl Inventory {
         if report.goods.is_empty() {
             return Ok(self.success_on(name));
         }
-        let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
+        let lines = self.without_kits(report.lines())?;
+        let mut missing = Vec::new();
         let merged = merge_lines(&lines)?;
         let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
         // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
@@ -93,12 +97,9 @@ impl Inventory {
         }
         let before = self.clock.last_seq;
         let mut last = None;
-        if may_match
-            || !matches!(
-                report.what,
-                EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_)
-            )
-        {
+        let needs_no_order =
+            matches!(report.what, EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_));
+        if may_match || !needs_no_order {
             let result = self.book_new_report(step, report.clone())?;
             last = result.last;
             if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
@@ -111,10 +112,8 @@ impl Inventory {
                 self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
             }
         }
-        if lines.len() > 1
-            && last.is_none_or(|last| last == self.clock.last_seq)
-            && self.clock.last_seq > before
-        {
+        let ends_with_own_record = last.is_none_or(|last| last == self.clock.last_seq);
+        if lines.len() > 1 && ends_with_own_record && self.clock.last_seq > before {
             self.tag_last(step, |tagged| tagged.ends_kit = true);
         }
         Ok(Success { last, ..self.success_on(name) })

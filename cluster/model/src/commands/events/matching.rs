@@ -1,7 +1,7 @@
-//! Pending matches. A fact that arrives before its document is ready books its goods at once, and waits under the document's id.
+//! Pending matches. A fact that arrives before its *document* (order, transfer or block) is ready books its goods at once, and waits.
 //!
-//! When the document can take its units, one command reverses the booking and repeats it on the document. Both occur at the time of
-//! the fact, so on hand stays as it is, and the row's totals and the document end as if the reports had arrived in order.
+//! When the document can take the units, the fact is *settled*: one command reverses the booking and repeats it on the document. Both are
+//! dated at the time of the fact, so on hand is unchanged, and the end state is as if the reports had arrived in order.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// Books the earlier reports that were waiting for what a command has done to its `document`. Its records start at position `first`.
+    /// Runs after a command, whose records are `step.records[first..]`, and settles the reports that waited for the documents it changed.
     #[inline]
     pub(crate) fn settle_after(&mut self, step: &mut Step, first: usize, sequel: Sequel, document: Subject) {
         if !self.rules().filed_reports {
@@ -41,7 +41,7 @@ impl Inventory {
         }
     }
 
-    /// Books what a change of a document has made possible for its other reports.
+    /// Settles the reports that wait for `document` after it has changed, in the order in which they occurred.
     pub(super) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
         if !self.rules().filed_reports {
             return self.settle_tracked_after_void(step, document);
@@ -50,10 +50,10 @@ impl Inventory {
             return self.review_reports(step, slot);
         }
         let waiting = self.recent.events_under(IndexKey::document(document));
-        let turn = |(id, event): (u128, &TrackedEvent)| {
+        let rank = |(id, event): (u128, &TrackedEvent)| {
             event.report.as_ref().map(|it| (it.occurred_at, it.event.clone(), id))
         };
-        for (.., id) in set_of(waiting.filter_map(turn)) {
+        for (.., id) in set_of(waiting.filter_map(rank)) {
             let first = step.records.len();
             self.settle_event(step, id);
             step.link_movements(first);
@@ -82,9 +82,10 @@ impl Inventory {
         }
     }
 
-    /// Takes back the bookings of some events, and then books them again in this order.
+    /// Reverses the bookings of the events `ids`, then books them again in that order. Skips any that cannot be reversed or booked again.
     pub(crate) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
-        let (mut unbooked, reason) = (Vec::new(), Reason::new(MATCHED_REASON).ok());
+        let mut unbooked = Vec::new();
+        let reason = Reason::new(MATCHED_REASON).ok();
         for &id in ids {
             let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
                 continue;
@@ -102,7 +103,7 @@ impl Inventory {
         }
     }
 
-    /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
+    /// Books an event whose earlier booking was reversed, and returns its conflict. Its report must have passed [`Self::check_report`].
     pub(super) fn book_again(&mut self, step: &mut Step, id: u128, event: TrackedEvent) -> Option<Conflict> {
         debug_assert_eq!(event.voids, 0, "a voided event is not booked");
         debug_assert!(event.standing().next().is_none(), "an event is booked once: {event:?}");
@@ -110,10 +111,8 @@ impl Inventory {
             return self.book_tracked_again(step, id, event);
         }
         // Whatever a till sells beyond an order is an ordinary sale.
-        let is_sale = event
-            .report
-            .as_ref()
-            .is_some_and(|it| matches!(it.reporter, Sender::Till | Sender::Stated(Reporter::Till)));
+        let reporter = event.report.as_ref().map(|report| report.reporter);
+        let is_sale = matches!(reporter, Some(Sender::Till | Sender::Stated(Reporter::Till)));
         let result = self.file_event(step, id, event.report?, Some(event.first_booked));
         result.expect("the report has been checked").conflict.filter(|_| !is_sale)
     }

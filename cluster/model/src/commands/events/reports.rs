@@ -27,7 +27,7 @@ impl Report {
         }
     }
 
-    /// The report that has booked `originals`, or `None` if they do not say enough.
+    /// Reconstructs an event's report from its movements in the ledger. Returns `None` if they do not identify its kind.
     pub(super) fn of_originals(
         event: &EventId,
         actor: Option<&Actor>,
@@ -35,7 +35,7 @@ impl Report {
     ) -> Option<Self> {
         let first = originals.first()?;
         let mut occurred_at = first.occurred_at.or(Some(first.committed_at));
-        let what = match (first.kind, first.document) {
+        let kind = match (first.kind, first.document) {
             (MovementKind::Confirmed, Some(Document::Order(order))) => EventKind::Sale(Some(order)),
             (MovementKind::Received, Some(Document::Order(order))) => EventKind::Return(Some(order)),
             (MovementKind::Received | MovementKind::TransferIn, Some(Document::Transfer(id))) => {
@@ -57,16 +57,15 @@ impl Report {
             }
             _ => return None,
         };
-        let (reason, reference) = (first.tagged.reason.clone(), first.tagged.reference.clone());
         Some(Self {
             store: first.row.store.clone(),
             event: Some(event.clone()),
             occurred_at,
-            what,
+            what: kind,
             goods: standing_goods(originals),
             actor: actor.cloned(),
-            reason,
-            reference,
+            reason: first.tagged.reason.clone(),
+            reference: first.tagged.reference.clone(),
             reporter: Sender::Document,
             is_store_assumed: false,
         })
@@ -74,29 +73,25 @@ impl Report {
 
     pub fn by(&self) -> Attribution<'_> {
         let code = matches!(self.what, EventKind::Waste(_)).then_some(ReasonCode::Waste);
+        let stated = if let Sender::Stated(reporter) = self.reporter { Some(reporter) } else { None };
         Attribution {
             actor: self.actor.as_ref(),
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
             code,
-            recorded_reporter: if let Sender::Stated(reporter) = self.reporter {
-                Some(reporter)
-            } else {
-                None
-            },
+            recorded_reporter: stated,
             ..Attribution::default()
         }
     }
 
     pub fn lines(&self) -> Vec<Line> {
-        self.goods
-            .iter()
-            .map(|(item, qty)| Line { store: self.store.clone(), item: item.clone(), qty: *qty })
-            .collect()
+        let goods = self.goods.iter();
+        goods.map(|(item, qty)| Line { store: self.store.clone(), item: item.clone(), qty: *qty }).collect()
     }
 }
 
 impl Inventory {
+    /// Builds the report of a fact: converts its quantity to stock units, drops untracked goods, and links it to the order that it names.
     pub(crate) fn report_of_fact(
         &self,
         by: Attribution<'_>,
@@ -127,6 +122,7 @@ impl Inventory {
         Ok(self.with_named_order(by, Report { goods, occurred_at: fact.occurred_at, ..report }))
     }
 
+    /// Builds the report of a store event, with its codes and kits resolved to stocked items.
     pub(crate) fn report_of_event(
         &self,
         by: Attribution<'_>,
@@ -158,14 +154,14 @@ impl Inventory {
         if let StoreEventKind::TakeBack { order, .. } = &event.kind {
             let found = self.order_taken_back(&report, order);
             report.what = EventKind::Return(found);
-            // Without its order there is nothing to pair it with, and the form of the request decides its conflict.
+            // Without an order there is nothing to pair with, and `Sender::Staff` makes the return an `UnknownOrder` conflict.
             report.reporter = found.and(by.reporter).map_or(Sender::Staff, Sender::Stated);
             report.reference.get_or_insert_with(|| order.clone());
         }
         Ok(report)
     }
 
-    /// The item that was scanned, and what happened in units of it.
+    /// Resolves a scanned code to its item, and converts the scanned quantity to units of that item.
     pub(super) fn resolve_scan(
         &self,
         by: Attribution<'_>,
@@ -188,6 +184,7 @@ impl Inventory {
     }
 }
 
+/// Presents a scan event as a fact about `item`, to which its code has been resolved.
 pub(super) fn scanned_fact<'a>(event: &'a StoreEvent, item: &'a ItemId, kind: FactKind) -> FactRef<'a> {
     FactRef {
         store: &event.store,

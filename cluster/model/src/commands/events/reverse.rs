@@ -1,4 +1,5 @@
-//! Says that a movement never happened.
+//! The command that reverses the movements behind a ledger record, because they never happened. The state does not contain the ledger, so
+//! the leader looks those movements (the *originals*) up and attaches them to the request.
 
 use crate::admission::work::SCANNED;
 use crate::commands::booking::originals::irreversible;
@@ -31,9 +32,8 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
 
     /// The originals are attached after the node's check, so only `apply` sees them.
     fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
-        ReversalLookup::originals(self.request.lookup.as_ref())
-            .iter()
-            .try_for_each(|original| check.store(&original.row.store))
+        let originals = ReversalLookup::originals(self.request.lookup.as_ref());
+        originals.iter().try_for_each(|original| check.store(&original.row.store))
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
@@ -49,7 +49,7 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
         Work { movements: 0, ..scale.once().plus(reversing) }
     }
 
-    /// A reversal is identified by its reason.
+    /// The request is a retry if all originals are reversed, and one of them with the same reason.
     fn retry(&self, state: &Inventory, step: &Step, _: &Context<'_>) -> Retry {
         let originals = ReversalLookup::originals(self.request.lookup.as_ref());
         let Some(last) = originals.last().filter(|_| originals.iter().all(|it| state.is_reversed(step, it)))
@@ -77,18 +77,12 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = content_hash(&request.reason);
         // The event has been booked again since the look-up.
-        if state
-            .recent
-            .rebooked(request.seq)
-            .is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
-        {
+        let rebooked = state.recent.rebooked(request.seq);
+        if rebooked.is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq)) {
             return Err(Refusal::StaleLookup);
         }
-        if state
-            .recent
-            .event_with(request.seq)
-            .is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty())
-        {
+        let tracked = state.recent.event_with(request.seq);
+        if tracked.is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty()) {
             return Err(irreversible(Irreversible::SoldAtPayment));
         }
         if let Some(withdrawal) = &last.withdrawal

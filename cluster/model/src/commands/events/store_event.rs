@@ -1,4 +1,5 @@
-//! Books a store's report of goods. Its document takes as many of the units as it can, and the rest are booked without it.
+//! The command that books a store event. The order, transfer or block that the event names takes as many of its units as it can. The rest
+//! are booked as plain movements, and the response reports a conflict.
 
 use super::reports::scanned_fact;
 use crate::commands::booking::lines::{MergedLine, merge_lines};
@@ -20,11 +21,8 @@ pub struct BookEvent<'a> {
 impl<'a> Handler<'a> for BookEvent<'a> {
     fn properties(&self) -> Properties<'a> {
         let target = Target::Store(&self.event.store);
-        let usual = Properties {
-            for_floor: true,
-            sequel: Sequel::Reconciled,
-            ..Properties::new(Role::Stock, target)
-        };
+        let base = Properties::new(Role::Stock, target);
+        let usual = Properties { for_floor: true, sequel: Sequel::Reconciled, ..base };
         let properties = match self.event.kind {
             StoreEventKind::Scan { kind, .. } => Properties {
                 needs_lookup: matches!(kind, FactKind::Count { .. }),
@@ -138,6 +136,7 @@ impl<'a> Handler<'a> for BookEvent<'a> {
 }
 
 impl Inventory {
+    /// Validates and books a report that has just arrived.
     pub(super) fn book_new_report(
         &mut self,
         step: &mut Step,
@@ -171,7 +170,7 @@ impl Inventory {
         })
     }
 
-    /// Refuses the lines of items that no store has ever had, unless the catalog vouches for them.
+    /// Refuses the lines of items that no store has ever had, unless a fact may create their row.
     fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
         let unknown = lines.iter().filter(|merged| {
             self.items.find(merged.line.item.as_str()).is_none()
@@ -182,7 +181,8 @@ impl Inventory {
     }
 }
 
-/// The result of an event that has only untracked goods. A booking without records would look like an early void to its own void.
+/// The result of an event that has only untracked goods. It is not `Booked`, because a later void would mistake a booking without records
+/// for a void that arrived before its event.
 fn acknowledged() -> Success {
     Success::applied(OutcomeRef::Ticked)
 }

@@ -1,6 +1,5 @@
-//! A store has packed something other than what was ordered: another item, or another weight of the same item.
-//!
-//! Only the order changes. The goods are booked by their hand-over, whether or not the order could follow.
+//! Substitutions: a store has packed another item than was ordered, or another *weight* of the same item. This edits only the order's
+//! lines. The goods are booked by their hand-over, whether or not the edit succeeds.
 
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -18,10 +17,10 @@ use crate::{
     EditId, HoldId, Inventory, ItemId, Line, Metadata, OrderId, Quantity, Reason, RowKey, WEIGHED, codec,
 };
 
-/// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
+/// The default reason of a substitution. Reports and plans read it as a sign that the ordered goods were out of stock.
 const SUBSTITUTE: &str = "substitute";
 
-/// The most substitutes that an order remembers without having taken them. Each also has a notice.
+/// The most substitutions that an order remembers although it could not apply them. Each also has a notice.
 const MAX_LATE_SUBSTITUTES: usize = 256;
 
 impl Inventory {
@@ -51,6 +50,8 @@ impl Inventory {
         result
     }
 
+    /// Makes the `replaced` units open again, by moving them back from other stores or reversing their hand-overs, and then replaces them.
+    /// Reconciling afterwards books the hand-overs on the new lines. Returns `None` if the order does not have the units.
     fn replace_units(
         &mut self,
         step: &mut Step,
@@ -98,8 +99,8 @@ impl Inventory {
         result
     }
 
-    /// The units that must come back from other stores, because `row` lacks `missing` of the replaced ones. A `weight` stands for the
-    /// whole line, so all come back if it has enough for them.
+    /// Plans the moves that bring `missing` replaced units back to `row` from other stores, or returns `None` if too few were moved away. A
+    /// `weight` that is large enough for the whole line brings all of them back.
     fn moves_for_substitute(
         &self,
         ix: OrderSlot,
@@ -122,8 +123,8 @@ impl Inventory {
         (all >= missing).then(|| moves_up_to(missing).1)
     }
 
-    /// Replaces open units. Returns `None`, and changes nothing, if those are not open or the
-    /// order cannot take the goods.
+    /// Edits the order to have the report's goods instead of `replaced`. Returns `None`, and changes nothing, if those units are not open
+    /// or the order cannot be changed.
     fn replace_open_units(
         &mut self,
         step: &mut Step,
@@ -133,7 +134,8 @@ impl Inventory {
     ) -> Option<()> {
         let order = self.orders.get(ix).id;
         self.check_awaits_fulfillment(ix).ok()?;
-        let (known, before) = (self.orders.get(ix), self.open_rows(ix));
+        let known = self.orders.get(ix);
+        let before = self.open_rows(ix);
         self.check_changeable(ix, Conditions::default(), known.progress().edited_lines()).ok()?;
         let row = self.row_slot(&replaced.store, &replaced.item)?;
         let rest = before.get(&row)?.checked_sub(replaced.qty.get())?;
@@ -156,7 +158,8 @@ impl Inventory {
         });
         let hash = xxh3_128(&codec::encode(&(order, &id, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
-        let (mut by, content) = (report.by(), content_hash(&(order, hold)));
+        let mut by = report.by();
+        let content = content_hash(&(order, hold));
         let reason = Reason::new(SUBSTITUTE).ok().filter(|_| !is_weight);
         by.reason = by.reason.or(reason.as_ref());
         // The store view of release 0.5 calls a weight a substitute.
@@ -173,6 +176,7 @@ impl Inventory {
         Some(())
     }
 
+    /// Records on the order which items were packed in place of the `replaced` units that the customer has paid for.
     fn record_substitution(&mut self, ix: OrderSlot, packed: &[(ItemId, Quantity)], replaced: &Line) {
         // The first component of a kit stands for all of it.
         let paid = [replaced.qty.get()].into_iter().chain(std::iter::repeat(0));

@@ -1,5 +1,7 @@
-//! Voids. An event is booked exactly while no void stands against it, and a void stands unless it is voided itself. That holds in
-//! whatever order they arrive.
+//! A *void* is a store event that cancels another event. It *stands* unless it is voided itself, and an event is booked exactly while no
+//! void stands against it, in whatever order they arrive.
+//!
+//! Voids form a *chain*. If V1 voids sale S, then S is reversed. If V2 then voids V1, S loses its only void and is *reinstated*.
 
 use super::reports::scanned_fact;
 use crate::commands::booking::notices::{Notice, notice_cause};
@@ -20,7 +22,7 @@ use crate::{
 /// The reason of a void that states none.
 pub const VOIDED: &str = "voided";
 
-/// The notice for an event that conflicts when it is booked again. Its sender has had its response, and cannot store one.
+/// The notice for an event that conflicts when it is reinstated. Its sender already has its response, so it cannot raise one itself.
 fn reinstated_conflict(letter: DeadLetterId, store: StoreId, seq: Seq) -> Notice {
     let reason = format!(
         "reinstated_conflict: the event at ledger record {seq} is no longer voided, and its document does not cover it"
@@ -31,6 +33,8 @@ fn reinstated_conflict(letter: DeadLetterId, store: StoreId, seq: Seq) -> Notice
 }
 
 impl Inventory {
+    /// Applies `void` to the event `voided`, and reverses or reinstates the event at the end of the chain. Returns a conflict if that
+    /// leaves an order with more units returned than fulfilled.
     pub(super) fn void(
         &mut self,
         step: &mut Step,
@@ -41,30 +45,37 @@ impl Inventory {
         if !self.rules().pending_matches {
             return self.void_for_good(step, by, void, voided);
         }
-        let own = event_id(&void.store, &void.event.id);
+        let void_id = event_id(&void.store, &void.event.id);
         let id = event_id(&void.store, voided);
         let chain = Vec::from_iter(self.recent.chain(id));
-        if chain.contains(&own) || chain.len() > MAX_VOID_CHAIN {
+        if chain.contains(&void_id) || chain.len() > MAX_VOID_CHAIN {
             return Err(irreversible(Irreversible::Kind));
         }
-        let (mut report, default) = (self.report_of_event(by, void, false)?, Reason::new(VOIDED).ok());
-        let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
-        // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
-        let (mut changed, mut document) = (Vec::<(u128, TrackedEvent)>::new(), None);
-        for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
+        let mut report = self.report_of_event(by, void, false)?;
+        let default_reason = Reason::new(VOIDED).ok();
+        let by = Attribution {
+            reason: by.reason.or(default_reason.as_ref()),
+            code: Some(ReasonCode::Voided),
+            ..by
+        };
+        // Along the chain, events alternately gain and lose a void. Stop at the first that does not flip between standing and voided.
+        let mut changed = Vec::<(u128, TrackedEvent)>::new();
+        let mut document = None;
+        for (id, gains_void) in chain.into_iter().zip([true, false].into_iter().cycle()) {
             let mut event = match self.recent.events().get(id) {
                 Some(event) => event.clone(),
-                None if gains => {
+                None if gains_void => {
                     let name = changed.last().map_or(Some(voided), |(_, last)| last.voided_id.as_ref());
                     self.start_tracking(step, by, void, id, name)?
                 }
                 None => return Err(irreversible(Irreversible::TooOld)),
             };
-            event.voids = if gains { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
-            let turns = event.voids == u32::from(gains);
-            if turns && event.voided_event().is_none() && !event.is_awaited() {
+            event.voids =
+                if gains_void { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
+            let flips = event.voids == u32::from(gains_void);
+            if flips && event.voided_event().is_none() && !event.is_awaited() {
                 document = event.document();
-                if gains {
+                if gains_void {
                     self.take_back_event(step, by, void, id, event)?;
                 } else {
                     self.reinstate(step, void, id, event)?;
@@ -73,13 +84,13 @@ impl Inventory {
             }
             changed
                 .push((id, TrackedEvent { is_pending: false, is_settled: event.report.is_some(), ..event }));
-            if !turns {
+            if !flips {
                 break;
             }
         }
         for (id, event) in changed {
             if event.store().is_none() {
-                // Only the void tells whose event is awaited.
+                // The event has not arrived yet, so only the void identifies the store that owns the record.
                 let owner = self.store_as_owner(&void.store);
                 self.recent_mut().events().set_for(owner, id, event);
             } else {
@@ -88,26 +99,23 @@ impl Inventory {
         }
         let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
 
-        // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
+        // Settle explicitly, because voiding an immediate order's hand-over frees its units without writing a record.
         if let Some(document) = document {
             self.settle_document(step, document);
         }
         let order = order.filter(|&order| self.has_early_returns(order));
         report.what = EventKind::Void(id, order);
-        self.track_event(
-            step,
-            own,
-            TrackedEvent {
-                report: Some(report),
-                voided_id: Some(voided.clone()),
-                is_pending: order.is_some(),
-                ..TrackedEvent::default()
-            },
-        );
+        let event = TrackedEvent {
+            report: Some(report),
+            voided_id: Some(voided.clone()),
+            is_pending: order.is_some(),
+            ..TrackedEvent::default()
+        };
+        self.track_event(step, void_id, event);
         Ok(order.map(|_| Conflict::VoidedAfterReturn))
     }
 
-    /// The movements of an event, or `None` if it has not arrived. Its id is then used up.
+    /// Returns the movements of the voided event `id`. If it has not arrived, records its id as voided and returns `None`.
     pub(crate) fn voided_originals(
         &mut self,
         step: &Step,
@@ -129,7 +137,7 @@ impl Inventory {
         }
     }
 
-    /// What the ledger knows of an event that gets its first void.
+    /// Builds the tracked record of an event that gets its first void, from its filed report or from the leader's ledger look-up.
     fn start_tracking(
         &mut self,
         step: &Step,
@@ -176,6 +184,7 @@ impl Inventory {
             .first_booked_until(last.unwrap_or_default()))
     }
 
+    /// Reverses an event that has got its first standing void. A count is withdrawn with the correction that the leader has computed.
     fn take_back_event(
         &mut self,
         step: &mut Step,
@@ -240,8 +249,8 @@ impl Inventory {
         Ok(())
     }
 
-    /// Keeps the `report` of an event that arrives after its void, in case that is voided. If the event is itself a void, `voided_id`
-    /// is the event that it names.
+    /// Stores, without booking it, the `report` of an event that arrives after its void, in case that void is voided later. If the event is
+    /// itself a void, `voided_id` is the event that it names.
     pub(crate) fn set_aside(
         &mut self,
         id: u128,
@@ -257,8 +266,8 @@ impl Inventory {
         Ok(())
     }
 
-    /// Notes the movements of a new event if a void needs them: a later one in the entry, which the leader could not look up, or
-    /// one that was voided before the event arrived.
+    /// Saves the movements of a newly booked event if a void needs them: either a void later in the same log entry, for which the leader
+    /// could not look them up, or a void that arrived before the event and was itself voided.
     pub(crate) fn note_booked_event(
         &mut self,
         step: &mut Step,
@@ -272,11 +281,8 @@ impl Inventory {
         if self.recent.events().get(id).is_some_and(TrackedEvent::is_awaited) {
             let booked = self.originals_in(step, first, last);
             let report = Report::of_originals(event, actor, &booked);
-            self.track_event(
-                step,
-                id,
-                TrackedEvent { report, booked, ..TrackedEvent::default() }.first_booked_until(last),
-            );
+            let tracked = TrackedEvent { report, booked, ..TrackedEvent::default() };
+            self.track_event(step, id, tracked.first_booked_until(last));
         }
     }
 }
