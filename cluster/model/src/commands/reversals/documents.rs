@@ -1,4 +1,4 @@
-//! Books the goods of a report that no order or transfer takes. A block may still have those that were thrown away.
+//! Books the goods of a report that no order or transfer takes, as *plain* movements. Waste may still be written off from a block.
 
 use crate::commands::booking::lines::{MergedLine, part_of};
 use crate::commands::booking::step::ArrivalChange;
@@ -15,7 +15,8 @@ impl Inventory {
         self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block)
     }
 
-    /// Books `lines` of a report at `time`, and returns their movements. One that `has_waited` cannot be refused any more.
+    /// Books `lines` of a report at `time`, and returns their movements. Waste is written off from its block as far as that has the units.
+    /// `has_waited` means that the report was accepted by an earlier command, so it cannot be refused any more.
     pub(crate) fn book_unfiled(
         &mut self,
         step: &mut Step,
@@ -51,8 +52,8 @@ impl Inventory {
         Ok(self.originals_in(step, first, self.clock.last_seq))
     }
 
-    /// Books goods without a document. A report is checked when it arrives. If its row has reached the largest total by the time that
-    /// it takes over from another, its units are left to the next count.
+    /// Books goods without a document. Skips a line that would take its row's totals out of range, which the next count then corrects. That
+    /// can happen only to a rebooking, because a report is validated when it arrives.
     pub(crate) fn book_plain(
         &mut self,
         step: &mut Step,

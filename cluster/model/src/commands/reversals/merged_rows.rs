@@ -5,12 +5,12 @@ use crate::commands::booking::live_row::LiveRow;
 use crate::{Inventory, MergeBalances, MovementKind, Original, RowKey};
 
 impl Inventory {
-    /// Whether a merge has kept its target's balance, which the movements of `row` have then never changed.
+    /// Whether `row` was merged into another that kept its own balance. The movements of `row` then never affected the merged row.
     pub(super) fn was_balance_dropped(&self, row: &RowKey) -> bool {
         self.merges_of(&row.store, &row.item).any(|merge| merge.balances == Some(MergeBalances::Keep))
     }
 
-    /// Follows the booking of a reversal on row `ix`. If the original was on another row, the audit must not expect it in these totals.
+    /// If a reversal on row `ix` has its original on a merged row, tags it and adjusts the item's sums, so that the audit still balances.
     pub(super) fn account_for_merged_reversal(&mut self, step: &mut Step, ix: LiveRow, original: &Original) {
         let row = self.rows.get(ix.slot());
         if original.row_number == Some(row.number.get()) {

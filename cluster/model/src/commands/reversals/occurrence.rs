@@ -1,5 +1,5 @@
-//! Remembers when a document's steps occurred where a late report may depend on that, and decides from which store's hand-over the
-//! units of a return come.
+//! Records when an order's payment, fulfillments and returns occurred, for reports that arrive late. If an item left from several stores
+//! and a return does not say from which, these times decide to which store's hand-over the return is *attributed*.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ struct Outstanding {
 type Origins = BTreeMap<ItemId, BTreeMap<StoreId, Outstanding>>;
 
 impl Inventory {
-    /// Notes the time of the payment or the fulfillment in `step.records[first..]`.
+    /// Records `occurred_at` for each fulfillment, and each payment of an immediate order, in `step.records[first..]`.
     pub(crate) fn note_occurrence(&mut self, step: &Step, first: usize, occurred_at: UtcMillis) {
         if !self.rules().pending_matches || occurred_at > self.clock.utc().0 {
             return;
@@ -40,7 +40,7 @@ impl Inventory {
         }
     }
 
-    /// Notes the time of a fulfillment, or of a return that does not say where its units left, by its order event.
+    /// Records when the fulfillment or return with the order event `event` occurred, if attribution needs it, and reattributes the returns.
     pub(crate) fn note_part(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
         if self.has_split_item(ix) {
             let owner = self.owner_of_order(ix);
@@ -57,7 +57,7 @@ impl Inventory {
         !self.holds.get(self.hold_of(ix)).lines.iter().all(|line| items.insert(self.rows.get(line.row).item))
     }
 
-    /// Brings an order's returns in line with its fulfillments. No goods move.
+    /// Reattributes an order's returns to the stores that their units left from, and updates `has_early_returns`. No goods move.
     pub(crate) fn review_returns(&mut self, ix: OrderSlot) {
         let returns = self.attributed_returns(ix);
         if returns != self.orders.get(ix).returns() {
@@ -69,9 +69,10 @@ impl Inventory {
         }
     }
 
-    /// An order's returns as they would be if the parts with a noted time had arrived in the order in which they occurred.
+    /// Recomputes which store each return's units left from, by replaying the timed fulfillments and returns in order of occurrence.
     fn attributed_returns(&self, ix: OrderSlot) -> Vec<Return> {
-        let (order, mut origins) = (self.orders.get(ix), Origins::new());
+        let order = self.orders.get(ix);
+        let mut origins = Origins::new();
         let mut returns = order.returns().to_vec();
         if returns.is_empty() {
             return returns;
@@ -80,22 +81,23 @@ impl Inventory {
             let RowKey { store, item } = self.row_key(line.row);
             origins.entry(item).or_default().insert(store, Outstanding { units: line.confirmed, later: 0 });
         }
-        let (time_of, mut inferred) = (|seq| self.recent.part_times().get(seq).copied(), BTreeMap::new());
+        let time_of = |seq| self.recent.part_times().get(seq).copied();
+        let mut inferred = BTreeMap::new();
         for part in &mut returns {
             match time_of(part.seq) {
                 Some(time) => _ = inferred.insert((time, part.id.clone()), part),
-                None => change(&mut origins, &part.lines, |it, qty| it.units = it.units.saturating_sub(qty)),
+                None => adjust(&mut origins, &part.lines, |it, qty| it.units = it.units.saturating_sub(qty)),
             }
         }
         let mut later =
             Vec::from_iter(order.fulfillments().iter().filter_map(|it| Some((time_of(it.seq)?, &it.lines))));
         later.sort_by_key(|&(time, _)| std::cmp::Reverse(time));
         for (_, lines) in &later {
-            change(&mut origins, lines, |it, qty| it.later += qty);
+            adjust(&mut origins, lines, |it, qty| it.later += qty);
         }
         for ((time, _), part) in inferred {
             while let Some((_, lines)) = later.pop_if(|(left_at, _)| *left_at <= time) {
-                change(&mut origins, lines, |it, qty| it.later -= qty);
+                adjust(&mut origins, lines, |it, qty| it.later -= qty);
             }
             let by_item = part.lines.chunk_by(|one, next| one.item == next.item);
             part.lines = by_item.flat_map(|lines| attribute(&mut origins, lines, part.to.as_ref())).collect();
@@ -104,14 +106,15 @@ impl Inventory {
     }
 }
 
-fn change(origins: &mut Origins, lines: &[Line], by: impl Fn(&mut Outstanding, u64)) {
+/// Calls `update` with the quantity of each line, and the outstanding units of its item and store.
+fn adjust(origins: &mut Origins, lines: &[Line], update: impl Fn(&mut Outstanding, u64)) {
     for Line { store, item, qty } in lines {
-        by(origins.entry(item.clone()).or_default().entry(store.clone()).or_default(), qty.get());
+        update(origins.entry(item.clone()).or_default().entry(store.clone()).or_default(), qty.get());
     }
 }
 
-/// Divides the returned `lines` of one item among stores. Units that had left by then come first, and among those the ones of the
-/// store `to` which they came back. Units without any hand-over stay where they are.
+/// Divides the returned `lines` of one item among the stores that it left from. Prefers units that had left before the return, and then
+/// those of the store `to` which they came back. Units that match no hand-over stay with the first line's store.
 fn attribute(origins: &mut Origins, lines: &[Line], to: Option<&StoreId>) -> Vec<Line> {
     let (item, mut rest) = (&lines[0].item, lines.iter().map(|line| line.qty.get()).sum::<u64>());
     debug_assert!(lines.iter().all(|line| line.item == *item), "the lines are of one item");

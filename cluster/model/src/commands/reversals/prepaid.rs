@@ -1,7 +1,8 @@
-//! The hand-over of an immediate order, whose payment has taken the goods off the books already.
+//! The hand-over of an immediate order, whose payment has already booked the sale.
 //!
-//! It moves nothing, unless a count could miss the goods and also have their sale subtracted. That is so if they left before the
-//! payment was reported, or before a count whose sender had not seen the payment. The sale then moves to the time of the hand-over.
+//! The hand-over normally books nothing. But if the goods leave at 10:00, the shelf is counted at 10:05 and the sale is booked at 10:10,
+//! they are subtracted twice. So the sale is *redated* to the time of the hand-over if the goods left before the payment, or before a count
+//! whose sender had not seen the payment.
 
 use super::reopening::Reopening;
 use super::reversal::Planned;
@@ -15,7 +16,7 @@ use crate::types::ledger::reversal::TaggedOriginal;
 use crate::{Cause, CountTime, Inventory, MovementKind, Original, ReasonCode, Seq, UtcMillis};
 
 impl Inventory {
-    /// Returns [`TrackedEvent::handed_over`] for the covered `units` of `lines`.
+    /// Records the hand-over of the covered `units` of `lines` for [`TrackedEvent::handed_over`], and redates their sales where needed.
     pub(crate) fn date_prepaid(
         &mut self,
         step: &mut Step,
@@ -47,7 +48,7 @@ impl Inventory {
                 is_dated: stated.is_some(),
                 sale: None,
             };
-            if is_early || self.latest_count(row).is_some_and(|count| misses(count, report, &line)) {
+            if is_early || self.latest_count(row).is_some_and(|count| subtracts_twice(count, report, &line)) {
                 line.sale = self.redate(step, report, &line);
             }
             handed_over.push(line);
@@ -55,7 +56,7 @@ impl Inventory {
         handed_over
     }
 
-    /// Moves the sales whose goods the counts in `step.records[first..]` have missed.
+    /// Redates the sales whose goods a new count in `step.records[first..]` would otherwise subtract twice.
     pub(crate) fn date_missed_goods(&mut self, step: &mut Step, first: usize) {
         let counts = Vec::from_iter(step.records[first..].iter().filter_map(|record| {
             let movement = record.movement()?;
@@ -65,10 +66,9 @@ impl Inventory {
             let CountTime::Seen { seen, .. } = count else { continue };
             let missed = Vec::from_iter(self.recent.prepaid_after(row, seen).filter_map(|(id, event)| {
                 let report = event.report.as_ref()?;
-                let position = event
-                    .handed_over
-                    .iter()
-                    .position(|line| line.row == row && misses(count, report, line))?;
+                let mut lines = event.handed_over.iter();
+                let position =
+                    lines.position(|line| line.row == row && subtracts_twice(count, report, line))?;
                 Some((id, event.clone(), report.clone(), position))
             }));
             for (id, mut event, report, position) in missed {
@@ -80,7 +80,7 @@ impl Inventory {
         }
     }
 
-    /// Replaces the payment's sale with one at the time of the hand-over, and returns that.
+    /// Replaces the payment's sale with one at the time of the hand-over. Returns the new sale, or `None` if it cannot be moved.
     fn redate(&mut self, step: &mut Step, report: &Report, line: &PrepaidLine) -> Option<Original> {
         let can_move = self.rows.get(line.row).sold.get() >= line.qty && self.can_redate(line.row, line.qty);
         let (row, paid_at) = (self.live_row(line.row).filter(|_| can_move)?, line.paid_at?);
@@ -107,7 +107,7 @@ impl Inventory {
                 && !self.is_reversed(step, sale)
             {
                 // An undated sale follows the count, as the payment did.
-                let is_unseen = self.latest_count(line.row).is_some_and(|count| subtracts(count, &line));
+                let is_unseen = self.latest_count(line.row).is_some_and(|count| subtracts_sale(count, &line));
                 self.sell_at(step, report, row, line.qty, line.paid_at.filter(|_| !is_unseen));
                 self.take_back_sale(step, report, row, sale);
             }
@@ -120,6 +120,7 @@ impl Inventory {
             && self.check_overflow(row, signed(qty), 0).is_ok()
     }
 
+    /// Books a plain sale that is dated `time`, as one half of a redating, and returns its movement.
     fn sell_at(
         &mut self,
         step: &mut Step,
@@ -131,15 +132,12 @@ impl Inventory {
         let first = step.records.len();
         let by = Attribution { code: Some(ReasonCode::Matched), ..report.by() };
         self.book(step, by, row, (MovementKind::Sold, signed(qty), Cause::Row));
-        self.date_movements_at(
-            step,
-            first,
-            report.event.as_ref(),
-            time.filter(|time| *time <= self.clock.utc().0),
-        );
+        let time = time.filter(|time| *time <= self.clock.utc().0);
+        self.date_movements_at(step, first, report.event.as_ref(), time);
         self.originals_in(step, first, self.clock.last_seq).remove(0)
     }
 
+    /// Reverses a sale, as the other half of a redating. If the latest count already includes the sale, on hand stays unchanged.
     fn take_back_sale(&mut self, step: &mut Step, report: &Report, row: LiveRow, original: &Original) {
         let by = Attribution { code: Some(ReasonCode::Matched), ..report.by() };
         if self.book_reversal(step, by, &Planned { original, row, reopening: Reopening::Nothing }, None) {
@@ -149,11 +147,11 @@ impl Inventory {
 }
 
 /// Whether the sale at the payment is subtracted from a count, because its sender had not seen it.
-fn subtracts(count: CountTime, line: &PrepaidLine) -> bool {
+fn subtracts_sale(count: CountTime, line: &PrepaidLine) -> bool {
     !line.is_dated && matches!(count, CountTime::Seen { seen, .. } if seen < line.paid_seq)
 }
 
-/// Whether the goods had left before such a count.
-fn misses(count: CountTime, report: &Report, line: &PrepaidLine) -> bool {
-    subtracts(count, line) && report.occurred_at <= Some(count.recorded_utc())
+/// Whether the sale is subtracted from a count that already lacks the goods, because they had left before it.
+fn subtracts_twice(count: CountTime, report: &Report, line: &PrepaidLine) -> bool {
+    subtracts_sale(count, line) && report.occurred_at <= Some(count.recorded_utc())
 }

@@ -1,4 +1,5 @@
-//! What a reversal does to the hold, order or transfer on which its original was booked.
+//! *Reopening* is what a reversal does to the hold, order or transfer of the movement that it reverses (the *original*). For example,
+//! reversing a fulfillment commits its units to the order again, and reversing a receipt puts them back in transit.
 
 use std::collections::BTreeMap;
 
@@ -39,6 +40,7 @@ pub enum Reopening {
 }
 
 impl Reopening {
+    /// Whether the reversed units become reserved again, and not available.
     pub const fn reserves(self) -> bool {
         matches!(self, Self::Block(_) | Self::Fulfillment { .. })
     }
@@ -75,17 +77,17 @@ impl Inventory {
                 let ix = self.orders.find(order).filter(|&ix| self.orders.get(ix).made_seq < original.seq.0);
                 ix.map(|ix| self.order_reopening(ix, original, row, returnable)).transpose()?
             }
-            Some(Document::Transfer(transfer)) => self
-                .transfers
-                .find(transfer)
-                .map(|ix| self.transfer_reopening(ix, original, row))
-                .transpose()?,
+            Some(Document::Transfer(transfer)) => {
+                let ix = self.transfers.find(transfer);
+                ix.map(|ix| self.transfer_reopening(ix, original, row)).transpose()?
+            }
         };
         // Units that one store has sent must stay accounted for, which only their transfer can do.
         let is_transferred = matches!(original.kind, MovementKind::TransferIn | MovementKind::TransferOut);
         found.or((!is_transferred).then_some(Reopening::Nothing)).ok_or(Irreversible::TooOld)
     }
 
+    /// Finds the fulfillment or return that booked `original`. With `returnable`, refuses a fulfillment whose units have been returned.
     fn order_reopening(
         &self,
         ix: OrderSlot,
@@ -93,9 +95,11 @@ impl Inventory {
         row: RowSlot,
         returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
-        let (order, qty, key) = (self.orders.get(ix), original.delta.unsigned_abs(), self.row_key(row));
+        let order = self.orders.get(ix);
+        let qty = original.delta.unsigned_abs();
+        let key = self.row_key(row);
         if original.kind == MovementKind::Received {
-            // An order event follows its movements.
+            // A return's order event is written after its movements, so the first return after the original is its own.
             let part = order.returns().iter().position(|part| part.seq > original.seq);
             let has_units = |&part: &usize| {
                 let known = &order.returns()[part];
@@ -104,7 +108,7 @@ impl Inventory {
             };
             // An item that has become a kit came back as its components.
             let has_kit = |part: usize| {
-                order.returns()[part].lines.iter().any(|line| self.is_part_of(&line.item, &key.item))
+                order.returns()[part].lines.iter().any(|line| self.kit_contains(&line.item, &key.item))
             };
             return part
                 .filter(|part| has_units(part) || has_kit(*part))
@@ -127,6 +131,7 @@ impl Inventory {
         Ok(Reopening::Fulfillment { order: ix, part })
     }
 
+    /// Classifies `original` as the transfer's arrival or shipment. A shipment is reversible only while all its units are in transit.
     fn transfer_reopening(
         &self,
         ix: TransferSlot,
@@ -224,7 +229,7 @@ impl Inventory {
         }
     }
 
-    /// Takes `units`, by row, out of what a hold has confirmed, and adds them to the quantity that `target` selects.
+    /// Subtracts `units` from a hold's confirmed quantities and adds them to the field that `target` selects, which may reopen the hold.
     fn unconfirm(
         &mut self,
         ix: HoldSlot,
@@ -269,22 +274,17 @@ impl Inventory {
         else {
             return None;
         };
-        let rows = Vec::from_iter(booked.iter().map(|(one, _)| self.row_key(one.row.slot())));
+        let rows = Vec::from_iter(booked.iter().map(|(plan, _)| self.row_key(plan.row.slot())));
         let positions: BTreeMap<_, usize> = map_of(rows.iter().map(|row| (&row.store, &row.item)).zip(0..));
-        let returned = self
-            .orders
-            .get(ix)
-            .returns()
-            .iter()
-            .flat_map(|known| &known.lines)
-            .filter(|_| self.rules().dated_catalog && !last.reopening.reserves());
-        let kits =
+        let returned = self.orders.get(ix).returns().iter().flat_map(|known| &known.lines);
+        let returned = returned.filter(|_| self.rules().dated_catalog && !last.reopening.reserves());
+        let first_components =
             map_of(returned.filter_map(|line| {
                 Some((line.item.clone(), self.catalog.components(&line.item)?[0].0.clone()))
             }));
         let extract = |lines: &mut Vec<Line>, to: Option<&StoreId>| {
             let position = |line: &Line| {
-                let item = kits.get(&line.item).unwrap_or(&line.item);
+                let item = first_components.get(&line.item).unwrap_or(&line.item);
                 positions.get(&(to.unwrap_or(&line.store), item)).copied()
             };
             let mut taken: Vec<Line> = lines.extract_if(.., |line| position(line).is_some()).collect();
@@ -293,9 +293,8 @@ impl Inventory {
         };
         let mut order = self.orders.get(ix).clone();
         let detail = if last.reopening.reserves() {
-            let units =
-                booked.iter().map(|(one, _)| (one.row.slot(), one.original.delta.unsigned_abs())).collect();
-            self.unconfirm(self.hold_of(ix), &units, seq, |line| &mut line.reserved);
+            let units = booked.iter().map(|(plan, _)| (plan.row.slot(), plan.original.delta.unsigned_abs()));
+            self.unconfirm(self.hold_of(ix), &map_of(units), seq, |line| &mut line.reserved);
             order.status = if order.is_captured() { OrderStatus::Paid } else { OrderStatus::Committed };
             order.ended_at = None;
             let known = &mut order.detail.get_or_insert_default().fulfillments[part];
@@ -335,7 +334,7 @@ impl Inventory {
         Some(order)
     }
 
-    /// Releases units that never arrived from the block that was made for them, as far as it still has them.
+    /// Releases the units of a reversed arrival or return from the block that was created for them, as far as it still has them.
     fn release_phantom_units(
         &mut self,
         step: &mut Step,
@@ -372,19 +371,13 @@ impl Inventory {
                 let seq = self.clock.last_seq.next();
                 self.change_order(ix, |order| order.status_seq = seq.0);
             }
-            self.emit_part_event(
-                step,
-                Attribution { reference: None, ..by },
-                ix,
-                OrderEventKind::Reversed,
-                detail,
-                None,
-            );
+            let unreferenced = Attribution { reference: None, ..by };
+            self.emit_part_event(step, unreferenced, ix, OrderEventKind::Reversed, detail, None);
             self.update_picks(step, by, ix, &[]);
         }
     }
 
-    fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
+    fn kit_contains(&self, kit: &ItemId, item: &ItemId) -> bool {
         self.rules().dated_catalog
             && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
     }

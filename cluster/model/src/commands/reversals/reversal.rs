@@ -1,8 +1,8 @@
-//! Reverses movements that never happened, for [`crate::Command::Reverse`] and for a store's void. `reopening` has what a reversal
-//! does to the hold, order or transfer.
+//! Reverses movements that never happened, for [`crate::Command::Reverse`], for a store's void, and for a *match*, which books the goods
+//! again at once. The reversed movement is the *original*. `plan_reversals` validates, and `book_reversals` then cannot fail.
 //!
-//! A reversal occurs at the time of its original, so a later count absorbs both. The table of store events remembers which movements
-//! are reversed, and which events were voided before they arrived.
+//! A reversal is dated at the time of its original, so a later count absorbs both. The table of store events remembers which movements are
+//! reversed, and which events were voided before they arrived.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ use crate::{
     Cause, EventId, Inventory, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal, Reversal,
 };
 
-/// What becomes of the reversal of a fulfillment whose units have been returned.
+/// How to handle the reversal of a fulfillment whose units have since been returned.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum OnReturned {
     Refuse,
@@ -28,7 +28,7 @@ pub enum OnReturned {
     Reopen,
 }
 
-/// A movement that can be reversed.
+/// A validated reversal of one movement.
 pub struct Planned<'a> {
     pub original: &'a Original,
     pub row: LiveRow,
@@ -36,7 +36,8 @@ pub struct Planned<'a> {
 }
 
 impl Inventory {
-    /// Books what the leader's look-up has worked out, and returns the row.
+    /// Undoes a count: books the `correction` that the leader has computed, and makes the `previous` count the row's latest again. Refuses
+    /// with `StaleLookup` if the row's counts have changed since the leader read them. Returns the row.
     pub(crate) fn withdraw_count(
         &mut self,
         step: &mut Step,
@@ -53,20 +54,15 @@ impl Inventory {
         // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
         let has_earlier_change = self.rules().pending_matches
             && previous.is_some_and(|previous| {
-                !matches!(
-                    self.timeline.stated_since(
-                        ix.slot(),
-                        count.tagged.read_at,
-                        previous.utc(self.clock.utc())
-                    ),
-                    Ok(0)
-                )
+                let time = previous.utc(self.clock.utc());
+                !matches!(self.timeline.stated_since(ix.slot(), count.tagged.read_at, time), Ok(0))
             });
         if has_earlier_change || idle_count > Some(count.tagged.read_at) || read_with != (counted, latest) {
             return Err(Refusal::StaleLookup);
         }
         self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
-        // An entry that has agreed may now become the latest count, or inherit the withdrawn count's difference.
+        // An import entry that matched the books has no movement. It needs one, as it may become the latest count or inherit the
+        // difference.
         let is_idle = previous == latest;
         if let Some(time) =
             if is_idle { Some(count.time()) } else { previous.map(|it| it.utc(self.clock.utc())) }
@@ -91,14 +87,16 @@ impl Inventory {
         original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
     }
 
-    /// Checks the originals that are not reversed yet.
+    /// Validates the reversal of each original that is not reversed yet, and finds its row and document. Changes nothing.
     pub(crate) fn plan_reversals<'a>(
         &self,
         step: &Step,
         originals: &'a [Original],
         on_returned: OnReturned,
     ) -> Result<Vec<Planned<'a>>, Refusal> {
-        let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
+        let mut planned = Vec::new();
+        let mut rows = BTreeMap::new();
+        let mut reopened = BTreeSet::new();
         let mut returnable = Returnable::new();
         for original in originals {
             if self.is_reversed(step, original) {
@@ -116,11 +114,8 @@ impl Inventory {
                 return Err(irreversible(Irreversible::Kind));
             }
             let row = self.row_of_original(original)?;
-            let reopening = match self.reopening(
-                original,
-                row.slot(),
-                (on_returned != OnReturned::Reopen).then_some(&mut returnable),
-            ) {
+            let limit = (on_returned != OnReturned::Reopen).then_some(&mut returnable);
+            let reopening = match self.reopening(original, row.slot(), limit) {
                 Err(Irreversible::Returned) if on_returned == OnReturned::LeaveOrder => Reopening::Nothing,
                 reopening => reopening.map_err(irreversible)?,
             };
@@ -136,6 +131,8 @@ impl Inventory {
         Ok(planned)
     }
 
+    /// Books planned reversals, updates their documents, and cancels the stock effect of those that a later count already includes. Marks
+    /// each original as reversed with `content`, which is the hash of the caller's reason, `MATCHED`, or 0 for a void.
     pub(crate) fn book_reversals(
         &mut self,
         step: &mut Step,
@@ -145,27 +142,24 @@ impl Inventory {
         content: u64,
     ) {
         let (mut booked, mut counted) = (Vec::new(), Vec::new());
-        for one in planned {
-            if self.book_reversal(step, by, one, void) {
-                counted.push((one, self.clock.last_seq));
+        for plan in planned {
+            if self.book_reversal(step, by, plan, void) {
+                counted.push((plan, self.clock.last_seq));
             }
-            self.reopen_document(step, by, one);
-            booked.push((one, self.clock.last_seq));
+            self.reopen_document(step, by, plan);
+            booked.push((plan, self.clock.last_seq));
         }
         self.reopen_orders(step, by, booked);
-        for (one, reversal) in counted {
+        for (plan, reversal) in counted {
             let before = step.records.len();
-            self.cancel_counted(step, by, one.row, -one.original.delta, one.original.time());
+            self.cancel_counted(step, by, plan.row, -plan.original.delta, plan.original.time());
             if step.records.len() > before {
                 self.tag_last(step, |tagged| tagged.corrects = Some(reversal));
             }
         }
-        for one in planned {
-            self.remember_event(
-                reversal_id(one.original.seq),
-                content,
-                StoredOutcome::wrote(self.clock.last_seq),
-            );
+        for plan in planned {
+            let outcome = StoredOutcome::wrote(self.clock.last_seq);
+            self.remember_event(reversal_id(plan.original.seq), content, outcome);
         }
     }
 
@@ -202,7 +196,7 @@ impl Inventory {
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
             self.note_change(ix.slot(), seq, time, delta);
-            // A count must absorb both halves of a match or neither, and the booking that follows goes by its time alone.
+            // A count must absorb both the reversal and the rebooking of a match, or neither. The rebooking is judged by time alone.
             if by.code == Some(ReasonCode::Matched) {
                 return self.is_counted(ix.slot(), time);
             }
@@ -222,6 +216,7 @@ impl Inventory {
     }
 }
 
+/// Whether `original` is a movement of goods whose sign fits its kind. Counts and the movements of a merge are not.
 fn is_reversible(original: &Original) -> bool {
     let has_its_sign = match original.kind {
         MovementKind::Received | MovementKind::TransferIn => original.delta > 0,

@@ -1,4 +1,5 @@
-//! Keeps the store events whose booking may have to change, because their document has not arrived or a void may follow.
+//! *Tracks* store events, which means keeping their report and movements in the state, while their booking may still have to change: they
+//! wait for their order, transfer or block (they are *pending*), or they are part of a chain of voids.
 
 use std::collections::BTreeSet;
 
@@ -17,13 +18,13 @@ const MAX_WAITING_EVENTS: usize = 256;
 
 const MAX_WAITING_LINES: usize = 2000;
 
-/// What marks a movement as reversed by a match, where a caller's reversal has the hash of its reason.
+/// The content hash that marks a movement as reversed by a match. A caller's reversal stores the hash of its reason instead.
 pub const MATCHED: u64 = 1;
 
 pub const MATCHED_REASON: &str = "matched with its document";
 
 impl Inventory {
-    /// Stores an event, and closes its notice if its conflict is over.
+    /// Stores an event, and closes its notices if it is settled. It stops being pending if too many events already wait for its document.
     pub(crate) fn track_event(&mut self, step: &mut Step, id: u128, mut event: TrackedEvent) {
         debug_assert!(
             !event.is_pending || (event.report.is_some() && event.voids == 0),
@@ -48,6 +49,7 @@ impl Inventory {
         self.recent_mut().events().set(id, event);
     }
 
+    /// Closes the conflict of the void `id` once `order` no longer has more units returned than fulfilled.
     pub(crate) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
         if let Some(ix) = self.orders.find(order) {
             self.review_returns(ix);
@@ -83,13 +85,14 @@ impl Inventory {
         Ok(())
     }
 
+    /// Marks the movements `seqs` of event `id` as reversed, and removes their goods from its report so that they are never rebooked.
     pub(crate) fn drop_movements(&mut self, step: &mut Step, id: u128, seqs: &BTreeSet<Seq>) {
         let Some(mut event) = self.recent.events().get(id).cloned() else {
             debug_assert!(false, "the index has only stored events");
             return;
         };
         event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
-        // A retry must not reach the rest of the event, if that is booked again.
+        // Otherwise a retry of the reversal would reverse the rest of the event after that has been rebooked.
         event.first_booked.retain(|(seq, _)| !seqs.contains(seq));
         let is_covered = event.uncovered().next().is_none();
         (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
@@ -103,19 +106,18 @@ impl Inventory {
         self.track_event(step, id, event);
     }
 
-    /// Whether more has come back than the order's fulfillments say has left.
+    /// Whether some row of the order has more units returned than fulfilled, as after the void of a hand-over.
     pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
         let Some(ix) = self.orders.find(order) else { return false };
-        let mut left = map_of(
-            self.holds.get(self.hold_of(ix)).lines.iter().map(|line| (Some(line.row), line.confirmed)),
-        );
+        let hold = self.holds.get(self.hold_of(ix));
+        let mut left = map_of(hold.lines.iter().map(|line| (Some(line.row), line.confirmed)));
         self.orders.get(ix).returns().iter().flat_map(|known| &known.lines).any(|line| {
             let units = left.entry(self.row_slot(&line.store, &line.item)).or_default();
             units.checked_sub(line.qty.get()).map(|rest| *units = rest).is_none()
         })
     }
 
-    /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
+    /// Converts the stock movements and counts in `step.records[first..]`, up to the record `last`, to the form that a reversal needs.
     pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
         let original = |movement: &Movement| {
             let row = self.find_row(&movement.store, &movement.item);
@@ -124,7 +126,7 @@ impl Inventory {
         step.moved_goods(first, last).map(original).collect()
     }
 
-    /// The goods for which an event stands, whichever report has booked them.
+    /// All goods that an event reports: those that it has booked, the prepaid ones, and those paired with another report.
     pub(crate) fn reported_goods(&self, event: &TrackedEvent) -> Vec<(ItemId, Quantity)> {
         let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
         let unbooked =
