@@ -8,6 +8,7 @@ use crate::types::stores::fact::FactRef;
 use crate::{Cause, CountBasis, FactKind, Inventory, MAX_TOTAL, MovementKind, Refusal};
 
 impl Inventory {
+    /// Books a fact regardless of when it occurred. A count is compared with the balance in `basis`, or else with the current one.
     pub(crate) fn report_on_arrival(
         &mut self,
         step: &mut Step,

@@ -9,6 +9,7 @@ use crate::tables::{Order, OrderSlot};
 use crate::{Inventory, RefundId, Refusal};
 
 impl Inventory {
+    /// Cancels under the rules from before held refunds, so that every refund is due at once.
     pub(crate) fn cancel_before_holds(
         &mut self,
         step: &mut Step,
@@ -35,6 +36,7 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
+    /// Cancels under model versions 5 to 7. A chargeback is recorded, but withdraws no refund.
     fn cancel_before_accounts(
         &mut self,
         step: &mut Step,
@@ -54,6 +56,7 @@ impl Inventory {
         Ok(Success::applied(ix))
     }
 
+    /// Plans a cancellation's refunds under model versions 5 to 7. Versions 5 and 6 refund a single payment, under a numbered id.
     fn plan_refunded_before_accounts<'a>(
         &self,
         order: &Order,

@@ -1,4 +1,5 @@
-//! How model versions 7 and 8 book the units of a report that its order or transfer covers.
+//! How model versions 7 and 8 book a store's report on its *document* (order, transfer or block). The units that the document accepts are
+//! *covered*. The caller books the rest as plain movements.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +17,7 @@ use crate::{
 };
 
 impl Inventory {
+    /// Books as much of `lines` as possible on the document that the report names.
     pub(super) fn cover(
         &mut self,
         step: &mut Step,
@@ -26,17 +28,17 @@ impl Inventory {
         match report.what {
             EventKind::Sale(Some(order)) => self.hand_over(step, report, order, lines, timing),
             EventKind::Return(Some(order)) if self.rules().pending_matches => {
-                self.take_return(step, report, order, lines)
+                self.cover_order_return(step, report, order, lines)
             }
             EventKind::Return(Some(order)) => {
-                cover_each(lines, |line| self.take_return(step, report, order, &[*line]))
+                cover_each(lines, |line| self.cover_order_return(step, report, order, &[*line]))
             }
             EventKind::Return(None) if report.reporter == Sender::Staff => {
                 Ok(covering(Vec::new(), Conflict::UnknownOrder))
             }
-            EventKind::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
+            EventKind::Delivery(_) => cover_each(lines, |line| self.cover_delivery(step, report, line)),
             EventKind::Waste(Some(block)) => {
-                cover_each(lines, |line| self.discard(step, report, block, line, timing))
+                cover_each(lines, |line| self.cover_waste(step, report, block, line, timing))
             }
             EventKind::Sale(None)
             | EventKind::Return(None)
@@ -52,20 +54,19 @@ impl Inventory {
     pub(super) fn can_cover(&self, report: &Report, rows: &[RowSlot]) -> bool {
         let item = |row: RowSlot| self.rows.get(row).item;
         match report.what {
-            EventKind::Sale(Some(order)) => self
-                .orders
-                .find(order)
-                .and_then(|ix| self.units_to_hand_over(ix))
-                .is_some_and(|units| rows.iter().any(|row| units.get(row) > Some(&0))),
+            EventKind::Sale(Some(order)) => {
+                let open = self.orders.find(order).and_then(|ix| self.units_to_hand_over(ix));
+                open.is_some_and(|units| rows.iter().any(|row| units.get(row) > Some(&0)))
+            }
             EventKind::Return(Some(order)) => self.orders.find(order).is_some_and(|ix| {
-                self.returnable(ix)
+                let returnable = self.returnable(ix);
+                returnable
                     .iter()
                     .any(|&(from, qty)| qty > 0 && rows.iter().any(|&row| item(row) == item(from)))
             }),
             EventKind::Delivery(_) => rows.iter().any(|&row| {
-                self.named_transfer(report, Some(row))
-                    .map(|ix| self.transfers.get(ix))
-                    .is_some_and(|it| it.to == row && it.in_transit() > 0)
+                let transfer = self.named_transfer(report, Some(row)).map(|ix| self.transfers.get(ix));
+                transfer.is_some_and(|it| it.to == row && it.in_transit() > 0)
             }),
             EventKind::Waste(Some(block)) => self
                 .named_block(block)
@@ -80,23 +81,21 @@ impl Inventory {
         }
     }
 
-    /// By row, what the buyer has yet to get, if the order is at that stage.
+    /// By row, the units that the buyer has yet to receive. `None` unless the order awaits fulfillment or is paid.
     pub(super) fn units_to_hand_over(&self, ix: OrderSlot) -> Option<BTreeMap<RowSlot, u64>> {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
         }
         let mut units = map_of(hold.lines.iter().map(|line| (line.row, line.confirmed)));
-        for PrepaidLine { row, qty, .. } in self
-            .recent
-            .events_under(IndexKey::document(ArchiveId::Order(order.id)))
-            .flat_map(|(_, it)| &it.handed_over)
-        {
+        let events = self.recent.events_under(IndexKey::document(ArchiveId::Order(order.id)));
+        for PrepaidLine { row, qty, .. } in events.flat_map(|(_, it)| &it.handed_over) {
             units.entry(self.current_slot(*row)).and_modify(|left| *left = left.saturating_sub(*qty));
         }
         (order.status == OrderStatus::Paid).then_some(units)
     }
 
+    /// Fulfils as much of `lines` as the order has open. An immediate order books nothing, because its payment has sold the goods.
     fn hand_over(
         &mut self,
         step: &mut Step,
@@ -127,12 +126,8 @@ impl Inventory {
             let id = unused_id(report.event.as_ref(), FulfillmentId::new, |id| {
                 known.fulfillments().iter().any(|part| part.id == *id)
             });
-            let request = FulfilRequest {
-                id: &id,
-                lines: Some(&parts),
-                taking: Taking { timing, force: false },
-                sent_hash: None,
-            };
+            let taking = Taking { timing, force: false };
+            let request = FulfilRequest { id: &id, lines: Some(&parts), taking, sent_hash: None };
             self.fulfil(step, report.by(), ix, request, Conditions::default())?;
         } else if self.rules().pending_matches {
             cover.prepaid = Some(ix);
@@ -160,7 +155,8 @@ impl Inventory {
         self.transfers.find(named.next().filter(|_| named.next().is_none())?.id)
     }
 
-    fn take_delivery(
+    /// Receives one line on the transfer that the report names, up to the units in transit.
+    fn cover_delivery(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -168,10 +164,8 @@ impl Inventory {
     ) -> Result<Cover, Refusal> {
         let row = self.row_slot(&arrived.line.store, &arrived.line.item);
         let Some(ix) = self.named_transfer(report, row) else {
-            return Ok(Cover {
-                conflict: report.what.document().map(|_| Conflict::UnknownTransfer),
-                ..Cover::default()
-            });
+            let conflict = report.what.document().map(|_| Conflict::UnknownTransfer);
+            return Ok(Cover { conflict, ..Cover::default() });
         };
         if row != Some(self.transfers.get(ix).to) {
             return Ok(covering(Vec::new(), Conflict::OtherRow));
@@ -183,7 +177,8 @@ impl Inventory {
         Ok(covering(vec![covered], Conflict::OverReceipt))
     }
 
-    fn take_return(
+    /// Books a return on `order`, up to its returnable units of each item.
+    fn cover_order_return(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -219,24 +214,9 @@ impl Inventory {
         }
         Ok(covering(units, Conflict::OverReturn))
     }
-}
 
-#[derive(Default)]
-pub struct Cover {
-    /// The covered units of each line. Lines beyond the list have none.
-    pub units: Vec<u64>,
-    /// The conflict if that is not all.
-    pub conflict: Option<Conflict>,
-    /// The immediate order whose payment has already taken these units off the books.
-    pub prepaid: Option<OrderSlot>,
-}
-
-const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
-    Cover { units, conflict: Some(conflict), prepaid: None }
-}
-
-impl Inventory {
-    fn discard(
+    /// Writes one wasted line off from `block`, up to the units that are blocked on its row.
+    fn cover_waste(
         &mut self,
         step: &mut Step,
         report: &Report,
@@ -251,6 +231,20 @@ impl Inventory {
         }
         Ok(covering(vec![qty], Conflict::ExceedsBlock))
     }
+}
+
+#[derive(Default)]
+pub struct Cover {
+    /// The covered units of each line. Lines beyond the list have none.
+    pub units: Vec<u64>,
+    /// The conflict to report if some units are not covered.
+    pub conflict: Option<Conflict>,
+    /// The immediate order whose payment has already taken these units off the books.
+    pub prepaid: Option<OrderSlot>,
+}
+
+const fn covering(units: Vec<u64>, conflict: Conflict) -> Cover {
+    Cover { units, conflict: Some(conflict), prepaid: None }
 }
 
 /// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,

@@ -14,6 +14,7 @@ use crate::{ArchiveId, Inventory, RowKey};
 const MAX_SETTLING_WORK: usize = 100_000;
 
 impl Inventory {
+    /// Settles the events that wait for any document that `step.records[first..]` have changed.
     pub(crate) fn settle_tracked_after(&mut self, step: &mut Step, first: usize) {
         if !self.recent.has_pending() && self.recent.weight(Class::Prepaid) == 0 {
             return;
@@ -26,6 +27,7 @@ impl Inventory {
         }
     }
 
+    /// After a void, rebooks the reports that were paired with the voided one, and then those that wait for `document`.
     pub(crate) fn settle_tracked_after_void(&mut self, step: &mut Step, document: ArchiveId) {
         if let ArchiveId::Order(order) = document {
             self.review_pairs(step, order);
@@ -33,6 +35,7 @@ impl Inventory {
         self.settle_tracked(step, document);
     }
 
+    /// Rebooks the events that wait for `document` and that it can cover: sales first, and otherwise in order of occurrence.
     fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
         let mut keys = vec![IndexKey::document(document)];
         if let ArchiveId::Transfer(id) = document
@@ -43,16 +46,16 @@ impl Inventory {
             keys.push(ReferenceMatch::Exact.index_key(&store, &item, reference));
         }
         // Goods leave before they come back, whatever the clocks of two stores say.
-        let turn = |(id, event): (u128, &TrackedEvent)| {
+        let rank = |(id, event): (u128, &TrackedEvent)| {
             let report = event.report.as_ref().filter(|_| event.is_pending)?;
             let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
             Some((!matches!(report.what, EventKind::Sale(_)), report.occurred_at, tie, id))
         };
         let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
-        let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
-        for (.., id) in
-            set_of(keys.into_iter().flat_map(|key| self.recent.events_under(key)).filter_map(turn))
-        {
+        let lines = order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len());
+        let mut work = 0;
+        let waiting = keys.into_iter().flat_map(|key| self.recent.events_under(key));
+        for (.., id) in set_of(waiting.filter_map(rank)) {
             let first = step.records.len();
             self.settle_tracked_event(step, id);
             step.link_movements(first);
@@ -63,6 +66,7 @@ impl Inventory {
         }
     }
 
+    /// Rebooks a waiting event if its document can cover any more of its units. For a void, checks whether its conflict is over.
     pub(crate) fn settle_tracked_event(&mut self, step: &mut Step, id: u128) {
         let Some(event @ TrackedEvent { report: Some(report), .. }) = self.recent.events().get(id) else {
             return;
@@ -70,10 +74,8 @@ impl Inventory {
         if let EventKind::Void(_, Some(order)) = report.what {
             return self.settle_void(step, id, order);
         }
-        let rows =
-            Vec::from_iter(event.uncovered().filter_map(|it| {
-                self.find_row(&it.row.store, &self.stocked_as(&it.row.store, &it.row.item))
-            }));
+        let current_row = |it: &RowKey| self.find_row(&it.store, &self.stocked_as(&it.store, &it.item));
+        let rows = Vec::from_iter(event.uncovered().filter_map(|it| current_row(&it.row)));
         if self.can_cover(report, &rows) {
             self.rebook_events(step, &[id]);
         }

@@ -1,5 +1,5 @@
-//! Superseded rules. Log entries replay under the model version that they were logged with, so the results of these rules must not
-//! change, even where they are wrong. A current rule chooses its predecessor here once, at its top.
+//! Superseded rules. A log entry is replayed under the model version that it was logged with, so the results of these rules must not
+//! change, even where they are wrong. The current rule checks the version once, at its top, and calls its predecessor here.
 
 mod arrival_order;
 mod cancellation;

@@ -12,16 +12,16 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
+        request: &HoldRequest<'_>,
         terms: &Terms<'_>,
     ) -> Result<u64, Refusal> {
-        let ix = self.find_cart_to_adopt(step, ask, terms)?;
+        let ix = self.find_cart_to_adopt(step, request, terms)?;
         let place = self.holds.get(ix).last_seq;
         self.change_hold(ix, |hold| {
-            hold.order = ask.order;
-            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+            hold.order = request.order;
+            hold.owner = request.owner.or(hold.owner.as_ref()).cloned();
         });
-        let deadline = self.checkout_deadline(ix, ask);
+        let deadline = self.checkout_deadline(ix, request);
         if deadline.at.is_some() {
             self.set_deadline(step, by, ix, deadline);
         }

@@ -1,5 +1,5 @@
-//! Staff, a till and the shop may each report the same return. Units that another [`Sender`] has booked are *paired*, and not booked
-//! again. Two reports of one reporter, or of two stores, are always different goods.
+//! How model version 8 pairs returns. Staff, a till and the shop may each report the same return. Units that another [`Sender`] has booked
+//! are *paired*, and not booked again. Two reports of one reporter, or of two stores, are always different goods.
 
 use std::collections::BTreeMap;
 
@@ -17,9 +17,8 @@ impl Inventory {
     pub(crate) fn order_of_return(&self, report: &Report, reference: Option<&Reference>) -> Option<OrderId> {
         let returned = set_of(report.goods.iter().map(|(item, _)| self.final_id(item)));
         self.oldest_order(&report.store, reference, |ix| {
-            self.ordered_units(ix)
-                .into_keys()
-                .any(|row| returned.contains(self.final_id(&self.row_key(row).item)))
+            let mut rows = self.ordered_units(ix).into_keys();
+            rows.any(|row| returned.contains(self.final_id(&self.row_key(row).item)))
         })
     }
 
@@ -35,7 +34,7 @@ impl Inventory {
         })
     }
 
-    /// Splits returned `lines` into those to book, and [`TrackedEvent::paired`].
+    /// Splits returned `lines` into those to book, and the units by row that another reporter has already booked.
     pub(super) fn pair_return(
         &self,
         order: OrderId,
@@ -70,8 +69,8 @@ impl Inventory {
         (rest, paired.into_iter().filter(|(_, qty)| *qty > 0).collect())
     }
 
-    /// Moves the booking to the paired return `id` if that knows better where or when the goods came back. A count in between
-    /// would otherwise have them added again.
+    /// Moves the booking from other reporters' returns to the paired return `id`, if that occurred earlier or names the actual store.
+    /// Otherwise a count between the two reports would have the goods added twice.
     pub(super) fn prefer_first_return(&mut self, step: &mut Step, id: u128) {
         let Some(TrackedEvent { report: Some(report), paired, .. }) = self.recent.events().get(id) else {
             return;
@@ -79,10 +78,9 @@ impl Inventory {
         let EventKind::Return(Some(order)) = report.what else { return };
         let rows = set_of(paired.iter().map(|&(row, _)| self.row_key(row)));
         // A block cannot follow its units to another store.
-        let has_block = self
-            .orders
-            .find(order)
-            .is_some_and(|ix| self.orders.get(ix).returns().iter().any(|it| it.block.is_some()));
+        let ix = self.orders.find(order);
+        let has_block =
+            ix.is_some_and(|ix| self.orders.get(ix).returns().iter().any(|it| it.block.is_some()));
         let displaced = self.returns_to(order, report.stated_store()).filter(|(_, event, other)| {
             let knows_less =
                 if other.store == report.store { other.occurred_at > report.occurred_at } else { !has_block };
@@ -96,7 +94,7 @@ impl Inventory {
         }
     }
 
-    /// Records the shop's return on order `ix`, and follows it like a store's.
+    /// Books the shop's return on order `ix`, except for the units that a store has reported. Tracks it so that later reports can pair.
     pub(crate) fn record_return(
         &mut self,
         step: &mut Step,
@@ -112,7 +110,9 @@ impl Inventory {
         if !self.rules().returns_are_paired || !has_left {
             return self.take_back(step, by, ix, returned, (&request.lines, &[]));
         }
-        let (order, first, (now, _)) = (self.orders.get(ix).id, step.records.len(), self.clock.utc());
+        let order = self.orders.get(ix).id;
+        let first = step.records.len();
+        let (now, _) = self.clock.utc();
         let (rest, paired) = self.pair_return(order, Sender::Document, request.to.as_ref(), &request.lines);
         let success = self.take_back(step, by, ix, returned, (&rest, &paired))?;
         let mut by_store = BTreeMap::<StoreId, TrackedEvent>::new();

@@ -7,7 +7,7 @@ use crate::tables::OrderSlot;
 use crate::{Amount, Inventory, Refusal};
 
 impl Inventory {
-    /// A deposit of unknown amount gets no second refund.
+    /// Refunds the rest of each refundable deposit. Skips one of unknown amount that already has a refund.
     pub(crate) fn refund_deposits_before_accounts(
         &mut self,
         step: &mut Step,

@@ -5,7 +5,8 @@ use crate::tables::OrderSlot;
 use crate::{Inventory, Seq};
 
 impl Inventory {
-    /// Gives the hash `sent` to each fulfillment and return after the record `last` that has the content of `command`.
+    /// Replaces the content hash of `command`, which has its item aliases resolved, with the hash `sent` of the request as it was sent.
+    /// This applies to every fulfillment and return after the record `last`, including those of waiting events that the command settled.
     pub(crate) fn share_sent_hash(&mut self, ix: OrderSlot, sent: u64, command: &dyn Handler<'_>, last: Seq) {
         let Some(renamed) = command.sorted_hash().filter(|_| !self.rules().filed_reports) else { return };
         self.change_order(ix, |order| {

@@ -12,23 +12,16 @@ use crate::wire::key::event_id;
 use crate::{Conflict, Inventory, Line, Reason, Refusal};
 
 impl Inventory {
-    /// Books a new report under model version 7, which never revises a booking.
-    fn book_for_good(&mut self, step: &mut Step, report: Report) -> Result<Option<Conflict>, Refusal> {
-        self.check_new_report(&report)?;
-        let (_, conflict) = self.book_report(step, report, false)?;
-        Ok(conflict)
-    }
-
-    /// Books a new report, and follows it if its booking may have to change.
+    /// Books a new report, and tracks it if its booking may have to change. Model version 7 never revises a booking, so it tracks nothing.
     pub(crate) fn book_and_track(
         &mut self,
         step: &mut Step,
         report: Report,
     ) -> Result<Option<Conflict>, Refusal> {
-        if !self.rules().pending_matches {
-            return self.book_for_good(step, report);
-        }
         self.check_new_report(&report)?;
+        if !self.rules().pending_matches {
+            return Ok(self.book_report(step, report, false)?.1);
+        }
         let unnamed = DerivedId::FirstMovement(self.clock.last_seq.next());
         let id = report.event.as_ref().map_or_else(|| unnamed.get(), |event| event_id(&report.store, event));
         let (event, conflict) = self.book_report(step, report, false)?;
@@ -43,6 +36,7 @@ impl Inventory {
         Ok(conflict)
     }
 
+    /// Books a tracked event again after its booking was reversed, and returns its conflict.
     pub(crate) fn book_tracked_again(
         &mut self,
         step: &mut Step,
@@ -55,7 +49,8 @@ impl Inventory {
         conflict
     }
 
-    /// Books a report that has passed [`Self::check_report`]. `has_waited` tells that it arrived before the current command.
+    /// Books a validated report: skips its paired units, lets its document cover what it can, and books the rest as plain movements.
+    /// Returns the event to track and its conflict. `has_waited` means that the report arrived before the current command.
     fn book_report(
         &mut self,
         step: &mut Step,
@@ -64,12 +59,13 @@ impl Inventory {
     ) -> Result<(TrackedEvent, Option<Conflict>), Refusal> {
         // An item may have been merged while the report waited.
         report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
-        let ((lines, paired), first, (now, _)) =
-            (self.without_paired(&report), step.records.len(), self.clock.utc());
+        let (lines, paired) = self.without_paired(&report);
+        let first = step.records.len();
+        let (now, _) = self.clock.utc();
         let merged =
             if lines.is_empty() && !paired.is_empty() { Default::default() } else { merge_lines(&lines)? };
         let cover = match self.cover(step, &report, &merged) {
-            // Its goods have been taken back for this, and must be booked.
+            // The earlier booking has already been reversed, so the goods must be booked even if the document refuses them.
             Err(_) if has_waited => Cover::default(),
             cover => cover?,
         };
@@ -79,13 +75,9 @@ impl Inventory {
         )?;
         let waste = matches!(report.what, EventKind::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();
         for Line { store, item, qty } in &rest {
-            let (by, row) = (report.by(), self.row_or_create(step, report.by(), RowName { store, item }));
-            self.book(
-                step,
-                Attribution { reason: by.reason.or(waste.as_ref()), ..by },
-                row,
-                plain_movement(&report.what, qty.get()),
-            );
+            let by = Attribution { reason: report.reason.as_ref().or(waste.as_ref()), ..report.by() };
+            let row = self.row_or_create(step, report.by(), RowName { store, item });
+            self.book(step, by, row, plain_movement(&report.what, qty.get()));
         }
         if let Some(occurred_at) = report.occurred_at {
             // A time that was accepted once stands, even if UTC has stepped back since.

@@ -1,4 +1,4 @@
-//! Web orders that are rung up on a till. A sale with an order's reference is that order's hand-over.
+//! How model version 8 handles web orders that are *rung up*, or sold, on a till. A sale with an order's reference is its hand-over.
 //!
 //! Staff may also report the hand-over itself, before or after they ring it up. The two reports then describe the same goods, so
 //! the later one is *paired* with the earlier one and books nothing.
@@ -64,7 +64,7 @@ impl Inventory {
         orders.min_by_key(|order| (order.created_at(), order.id)).map(|order| order.id)
     }
 
-    /// Splits a report into the lines that it must book, and [`TrackedEvent::paired`].
+    /// Splits a report into the lines that it must book, and the units by row that another report has already booked.
     pub(super) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(RowSlot, u64)>) {
         let lines = report.lines();
         if let EventKind::Return(Some(order)) = report.what {
@@ -118,15 +118,15 @@ impl Inventory {
     /// Books the reports of an order that were paired with one which has been voided or reversed.
     pub(crate) fn review_pairs(&mut self, step: &mut Step, order: OrderId) {
         let paired = self.pairable_reports(order).filter(|(_, event, _)| !event.paired.is_empty());
-        let turn = |(id, _, it): (u128, &TrackedEvent, &Report)| {
+        let rank = |(id, _, it): (u128, &TrackedEvent, &Report)| {
             (matches!(it.what, EventKind::Return(_)), it.occurred_at, id)
         };
-        for (.., id) in set_of(paired.map(turn)) {
+        for (.., id) in set_of(paired.map(rank)) {
             self.rebook_events(step, &[id]);
         }
     }
 
-    /// Leaves out `report` itself, which may be about to be booked again.
+    /// Sums what the order's other sales in the report's store have rung up and paired. Leaves out `report`, which may be being rebooked.
     fn till_tally(&self, order: OrderId, report: &Report) -> TillTally {
         let mut tally = TillTally::default();
         for (_, event) in self.recent.events_under(IndexKey::pairing(order)) {

@@ -8,7 +8,7 @@ use crate::wire::key::event_id;
 use crate::{Conflict, EventId, Inventory, Irreversible, Reason, ReasonCode, Refusal, StoreEvent};
 
 impl Inventory {
-    /// A void that cannot be voided itself.
+    /// Reverses the event `voided` permanently: this void cannot be voided. Returns a conflict if the event's units have been returned.
     pub(crate) fn void_for_good(
         &mut self,
         step: &mut Step,

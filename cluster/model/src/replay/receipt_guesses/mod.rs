@@ -34,9 +34,10 @@ impl Inventory {
         }
     }
 
+    /// Applies a command's `changes` to the row's recent arrivals, then raises, replaces or closes the row's notice.
     fn review_arrivals_of(&mut self, step: &mut Step, row: RowSlot, changes: &[(RowSlot, ArrivalChange)]) {
-        let known = self.recent.arrivals().get(row).cloned().unwrap_or_default();
-        let mut arrivals = known.clone();
+        let before = self.recent.arrivals().get(row).cloned().unwrap_or_default();
+        let mut arrivals = before.clone();
         let mut is_counted = false;
         let mut restated = None;
         for (_, change) in changes {
@@ -74,7 +75,7 @@ impl Inventory {
                 }
             }
         }
-        if known.is_empty() && arrivals.is_empty() && !(is_counted && self.letters.len() > 0) {
+        if before.is_empty() && arrivals.is_empty() && !(is_counted && self.letters.len() > 0) {
             return;
         }
 
@@ -85,31 +86,31 @@ impl Inventory {
         if noticed_cause != Some(RECEIPT_REMOVED_BY_IMPORT) {
             arrivals.removed_qty = 0;
         } else if let Some(entry) = restated {
-            // Only files that bring all the units back settle it, or the undoing of the import.
+            // This notice is settled only when later imports restore all the removed units, or the import is undone.
             arrivals.restate(entry.qty);
-            is_counted = known.removed_qty > 0 && arrivals.removed_qty == 0;
+            is_counted = before.removed_qty > 0 && arrivals.removed_qty == 0;
         }
-        // A notice outlasts the record of its arrivals, and a book entry that has not settled it.
-        let is_restated = known.noticed_at_ms.is_some() && known.noticed_at_ms <= counted;
+        // A notice stays open until a count, even if its arrivals are forgotten or an import has overwritten the balance.
+        let is_restated = before.noticed_at_ms.is_some() && before.noticed_at_ms <= counted;
         arrivals.needs_count =
-            has_notice && !is_counted && (known.needs_count || known.list.is_empty() || is_restated);
+            has_notice && !is_counted && (before.needs_count || before.list.is_empty() || is_restated);
         let duplicate = arrivals.duplicates(counted).next();
         let noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
         match duplicate {
             Some(pair)
-                if noticed_at_ms > known.noticed_at_ms
+                if noticed_at_ms > before.noticed_at_ms
                     || noticed_cause.is_some_and(|it| it != cause_of(pair.0)) =>
             {
                 self.notify_of_receipt(step, &key, pair);
             }
-            None if !arrivals.needs_count && (has_notice || known.noticed_at_ms.is_some()) => {
+            None if !arrivals.needs_count && (has_notice || before.noticed_at_ms.is_some()) => {
                 step.notices.push(Notice::Close(receipt_notice_id(&key)));
             }
             _ => {}
         }
-        // After a notice, even a deleted one, the file may only have corrected a doubled receipt.
+        // Suspect an import only if there was no notice, not even a deleted one. Otherwise it may have corrected a double receipt.
         if !has_notice
-            && known.noticed_at_ms.or(noticed_at_ms).is_none()
+            && before.noticed_at_ms.or(noticed_at_ms).is_none()
             && let Some(entry) = &restated
             && let Some(receipt) = arrivals.removed_by(entry)
         {
@@ -119,7 +120,7 @@ impl Inventory {
         }
         arrivals.noticed_at_ms = noticed_at_ms;
         arrivals.forget_oldest(counted);
-        if arrivals == known {
+        if arrivals == before {
             return;
         }
         if arrivals.is_empty() {

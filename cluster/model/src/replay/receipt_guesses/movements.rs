@@ -20,6 +20,7 @@ impl Inventory {
         Some(Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due: false })
     }
 
+    /// Updates a row's `arrivals` with one movement: a count or its correction, a reversal, or a receipt.
     pub(super) fn follow_movement(
         &self,
         row: RowSlot,
@@ -42,6 +43,7 @@ impl Inventory {
         }
     }
 
+    /// Stores the difference that a count has found, in case a later receipt turns out to be the same goods.
     fn follow_count(&self, row: RowSlot, arrivals: &mut Arrivals, movement: &Movement) {
         let Some(tagged) = movement.tagged() else { return };
         let Some(count) = tagged.count.filter(|count| !count.is_superseded) else { return };
@@ -52,6 +54,7 @@ impl Inventory {
         arrivals.variance = arrivals.continued_by(&found).or(is_kept.then_some(found)).map(Box::new);
     }
 
+    /// Records the difference that a count or an adjustment has booked, and whether a delivery to the row was due at that time.
     pub(super) fn variance_of(
         &self,
         row: RowSlot,
@@ -67,7 +70,7 @@ impl Inventory {
         Variance { seq: movement.seq, occurred_at_ms, qty: movement.qty, was_delivery_due }
     }
 
-    /// A customer's return is no arrival, and neither are the goods that a cancelled transfer gives back.
+    /// Converts a movement that receives a delivery. Returns `None` for others, such as a return or the goods of a cancelled transfer.
     fn arrival_of(&self, row: RowSlot, movement: &Movement, reporter: Option<Reporter>) -> Option<Arrival> {
         let fact = movement.fact();
         let (paperwork, default_reporter) = match movement.cause {
@@ -97,7 +100,8 @@ pub(super) fn occurred_at_ms(movement: &Movement) -> i64 {
     movement.fact().and_then(|it| it.occurred_at).unwrap_or(movement.at_utc).0
 }
 
-/// Whether a movement is a look at the shelf. A file may be as wrong as the books, unless it takes exactly the latest receipt back.
+/// Whether a movement resolves a suspected double receipt. A physical count does. An import may be as wrong as the books, so it does only
+/// if it removes exactly the latest receipt.
 pub(super) fn settles_doubt(movement: &Movement, arrivals: &Arrivals) -> bool {
     let takes_back = || movement.qty < 0 && arrivals.is_settled_by_removing(movement.qty.unsigned_abs());
     movement.tagged().is_some_and(|tagged| {

@@ -13,6 +13,7 @@ use crate::types::stores::letter::{
 use crate::{DeadLetterId, Inventory, LetterCause, RowKey};
 
 impl Inventory {
+    /// Raises the row's notice that `receipt` and the `other` booking may be the same goods, in place of any earlier one.
     pub(super) fn notify_of_receipt(
         &self,
         step: &mut Step,
@@ -67,7 +68,7 @@ impl Inventory {
                 (entry.seq, qty, text)
             }
         };
-        // A stored letter would keep its body.
+        // Close the old notice first, because raising an existing one would not update its body.
         step.notices.push(Notice::Close(receipt_notice_id(row)));
         let body = if matches!(other, OtherBooking::LaterAdjustment(_) | OtherBooking::Import(_)) {
             json!({ "earlierSeq": receipt.seq.0, "earlierQty": receipt.qty, "seq": other_seq.0, "qty": other_qty })

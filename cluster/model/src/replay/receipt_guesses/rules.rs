@@ -1,4 +1,7 @@
 //! Decides which of a row's bookings may be of the same goods, and which are still worth keeping. It reads no other state.
+//!
+//! An [`Arrival`] is a receipt. A [`Variance`] is the difference that a count or an import found, or a *gain*: an adjustment that added
+//! units.
 
 use crate::tables::arrivals::{ARRIVALS_WINDOW_MS, Arrival, Arrivals, Paperwork, SAME_ARRIVAL_MS, Variance};
 
@@ -22,13 +25,14 @@ pub enum OtherBooking<'a> {
 }
 
 impl Arrival {
-    /// Two lines of one entry have the same time.
+    /// Whether two receipts have the same reference and quantity. Equal times are excluded, because those are two lines of one entry.
     pub(super) fn repeats(&self, other: &Self) -> bool {
         self.paperwork == Paperwork::Reference
             && (self.reference, self.qty) == (other.reference, other.qty)
             && self.occurred_at_ms != other.occurred_at_ms
     }
 
+    /// Whether two receipts may be one delivery that was booked twice, judging by their paperwork, reporters and distance in time.
     fn may_duplicate(&self, other: &Self) -> bool {
         // A reporter of both has seen two deliveries, unless it has entered the same thing again.
         let has_common_reporter =
@@ -53,12 +57,14 @@ impl Variance {
         if self.awaits_delivery() { OVERDUE_DELIVERY_MS } else { ARRIVALS_WINDOW_MS }
     }
 
+    /// Whether this occurred after `arrival`, and soon enough to concern the same goods.
     const fn follows(&self, arrival: &Arrival) -> bool {
         arrival.occurred_at_ms < self.occurred_at_ms
             && self.occurred_at_ms.abs_diff(arrival.occurred_at_ms) <= SAME_ARRIVAL_MS
     }
 
-    /// Theft hides a part of the surplus, and so do boxes that are still unopened. A few stray units do not explain a large delivery.
+    /// Whether this surplus may be the goods of the later `arrival`. Theft and unopened boxes hide a part of a delivery, so the arrival may
+    /// be twice as large as the surplus, or four times if a delivery was due.
     fn may_include(&self, arrival: &Arrival) -> bool {
         let surplus = u64::try_from(self.qty).unwrap_or(0);
         let (limit_ms, largest_qty) = if self.awaits_delivery() && arrival.has_document() {
@@ -80,7 +86,7 @@ impl Arrivals {
         self.list.insert(position, arrival);
     }
 
-    /// Beyond the limit, the two oldest adjustments count as one.
+    /// Inserts an adjustment in order of time. Beyond the limit, the two oldest are merged into one.
     pub(super) fn insert_gain(&mut self, gain: Variance) {
         let position = self.gains.partition_point(|it| it.occurred_at_ms <= gain.occurred_at_ms);
         self.gains.insert(position, gain);
@@ -95,8 +101,8 @@ impl Arrivals {
         self.list.iter().any(|it| earlier.occurred_at_ms < it.occurred_at_ms && it.occurred_at_ms <= at_ms)
     }
 
-    /// How many of the oldest adjustments a count has settled. It settles one if the receipts in between have covered its units and
-    /// those of the later ones. Otherwise more of its goods may yet be received. They are kept, because the count may be withdrawn.
+    /// Counts the oldest adjustments that the latest count has settled. One is settled if the receipts between it and the count add up to
+    /// its units and those of the later adjustments. Settled ones stay stored, because the count may be withdrawn.
     fn settled_gains(&self, counted_at_ms: Option<i64>) -> usize {
         let is_counted = |at_ms: i64| Some(at_ms) <= counted_at_ms;
         let is_settled = |position: usize| {
@@ -145,14 +151,14 @@ impl Arrivals {
         self.list.iter().rev().find(|it| entry.follows(it) && removed >= it.qty - it.qty / 4)
     }
 
-    /// Follows a change of the books by an import, or by the undoing of one.
+    /// Updates the units that imports have removed, after an import or its undoing has changed the balance by `qty`.
     pub(super) fn restate(&mut self, qty: i64) {
         let removed = i64::from(self.removed_qty).saturating_sub(qty).max(0);
         self.removed_qty = u32::try_from(removed).unwrap_or(u32::MAX);
     }
 
-    /// The variance that `count` continues. A recount that confirms a surplus books nothing, and the goods are still unreceived. One that
-    /// takes back only a part of it after a receipt leaves the rest for the delivery's other boxes.
+    /// Combines the stored variance with a new `count`, or returns `None` if they are unrelated. A recount that confirms a surplus books
+    /// nothing, so the surplus must carry over. After a receipt, it carries over only if the count takes back just a part of it.
     pub(super) fn continued_by(&self, count: &Variance) -> Option<Variance> {
         let earlier = self.variance.as_deref()?;
         let follows_receipt = self.has_receipt_since(earlier, count.occurred_at_ms);
@@ -174,7 +180,7 @@ impl Arrivals {
         })
     }
 
-    /// The receipts whose goods may have been booked before, latest first. A count has corrected those that occurred before it.
+    /// Lists each receipt with each other booking that may be the same goods, latest first. Skips receipts before the latest count.
     pub(super) fn duplicates(
         &self,
         counted_at_ms: Option<i64>,
@@ -193,6 +199,7 @@ impl Arrivals {
         })
     }
 
+    /// Drops expired and surplus records. If that loses a suspected duplicate, sets `needs_count` so that its notice stays open.
     pub(super) fn forget_oldest(&mut self, counted_at_ms: Option<i64>) {
         let Some(newest_ms) = self.list.last().map(|it| it.occurred_at_ms) else { return };
         let is_expired =
