@@ -1,4 +1,5 @@
-//! Reads agreements, and a row's latest count, which may be one of their entries.
+//! Reads agreements. An *agreement* lists the rows of one store whose balance matched an import (a *run*). Such a row has been counted but
+//! gets no movement, so a row's latest count is either a movement or an entry in an agreement.
 
 use crate::tables::RowSlot;
 use crate::tables::agreements::{Agreement, AgreementPlace};
@@ -7,14 +8,14 @@ use crate::{
 };
 
 impl Inventory {
-    /// The row's latest count, whether it has a movement or is an agreement's entry.
+    /// The time of the row's latest count, which is either a movement or an entry in an agreement.
     #[inline]
     pub(crate) fn latest_count(&self, ix: RowSlot) -> Option<CountTime> {
         let agreed = self.latest_agreement(ix).map(|place| self.agreements.get(place).count_time());
         agreed.or_else(|| self.timeline.of_row(ix).latest_count)
     }
 
-    /// The agreement that has the row's latest count, if one does. An entry never has the time of a count with a movement.
+    /// The row's newest agreement, unless the row has a later count with a movement. The two never have the same time.
     #[inline]
     pub(crate) fn latest_agreement(&self, ix: RowSlot) -> Option<AgreementPlace> {
         let newest = self.agreements_of_row(ix).next_back()?;
@@ -32,7 +33,7 @@ impl Inventory {
         positions.map(move |position| AgreementPlace { store, position })
     }
 
-    /// The agreements that meet every condition that is set, each store's oldest first. An item needs a store.
+    /// Lists agreements, each store's oldest first, filtered by the arguments that are set. `item` is ignored without `store`.
     #[must_use]
     pub fn agreements(
         &self,
@@ -63,14 +64,14 @@ impl Inventory {
         }
     }
 
-    /// The items that a look-up has found to agree.
+    /// Translates the row slots in the result of an agreement look-up to item ids. Unknown slots are skipped.
     #[must_use]
     pub fn items_of(&self, agreed: &AgreedRows) -> Vec<ItemId> {
         let slots = agreed.slots().filter(|&slot| u64::from(slot) < self.rows.slot_count());
         slots.map(|slot| self.items.text(self.rows.get(slot.into()).item).clone()).collect()
     }
 
-    /// Whether a row has an entry of `run` without a movement, of the time `occurred_at` if that is given.
+    /// Whether the row is in an agreement of the import `run`. With `occurred_at`, the agreement must also have that time.
     #[must_use]
     pub fn has_agreed(
         &self,
@@ -81,10 +82,12 @@ impl Inventory {
     ) -> bool {
         let Some(ix) = self.find_row(store, item) else { return false };
         let mut agreements = self.agreements_of_row(ix).rev().map(|place| self.agreements.get(place));
-        agreements.any(|it| it.run == run && occurred_at.is_none_or(|at| at == it.terms.occurred_at))
+        agreements.any(|agreement| {
+            agreement.run == run && occurred_at.is_none_or(|at| at == agreement.terms.occurred_at)
+        })
     }
 
-    /// The rows that have agreed with `run`, among the `limit` rows of `store` that follow the cursor `after`.
+    /// Examines up to `limit` of the store's rows after the cursor `after`, and returns those that matched the import `run`.
     #[must_use]
     pub fn scan_agreed_rows(
         &self,
@@ -103,10 +106,8 @@ impl Inventory {
             let latest_run =
                 self.latest_agreement(roster[ordinal]).map(|place| self.agreements.get(place).run);
             let item = self.items.text(row.item).clone();
-            (
-                ordinal as u64,
-                AgreedRowView { item, on_hand: row.on_hand(), is_counted_since: latest_run != Some(run) },
-            )
+            let is_counted_since = latest_run != Some(run);
+            (ordinal as u64, AgreedRowView { item, on_hand: row.on_hand(), is_counted_since })
         };
         let agreed = (start..end).filter(|&ordinal| of_run.iter().any(|it| it.contains(ordinal)));
         Scan::new(agreed.map(view).collect(), (end < roster.len()).then(|| end as u64 - 1))

@@ -1,4 +1,5 @@
-//! What the id of a merged item stands for. A merge advances store by store, so an alias applies where its own row is gone.
+//! Resolves aliases. When item A is merged into item B, A becomes an *alias* of B. The merge moves A's rows one store at a time, so A
+//! resolves to B only in the stores where A has no row left.
 
 use std::iter::successors;
 
@@ -7,13 +8,13 @@ use crate::tables::recent::typed::MergedRow;
 use crate::{CountTime, Inventory, ItemId, MergeBalances, StoreId};
 
 impl Inventory {
-    /// The item whose row has the goods of `item` in `store`.
+    /// The id under which `store` stocks `item`: `item` itself while it has a row there, otherwise the item it was merged into.
     #[must_use]
     pub fn stocked_as(&self, store: &StoreId, item: &ItemId) -> ItemId {
         self.follow_aliases(item, |alias| self.find_row(store, alias).is_some()).clone()
     }
 
-    /// The id that `item` has once every merge has finished, followed by all of that one's aliases.
+    /// All ids of the same goods: the [`Self::final_id`] of `item`, followed by every id that was merged into that one.
     #[must_use]
     pub fn ids_of(&self, item: &ItemId) -> Vec<ItemId> {
         let (mut ids, mut followed) = (vec![self.final_id(item).clone()], 0);
@@ -35,14 +36,14 @@ impl Inventory {
         if self.catalog.has_aliases() { self.catalog.tags(item).merged_into.as_ref() } else { None }
     }
 
-    /// The item that `item` is once every merge has finished. Its entry has the current unit.
+    /// The id at the end of the item's chain of merges, or `item` if it was never merged. That catalog entry has the current unit.
     #[must_use]
     pub fn final_id<'a>(&'a self, item: &'a ItemId) -> &'a ItemId {
         self.follow_aliases(item, |_| false)
     }
 
-    /// Follows merges from `item` up to an item that is no alias, or an alias that `is_in_use`. No merge starts with an alias as its
-    /// target, so there is no cycle.
+    /// Follows the chain of merges from `item`, and stops at its end or at the first alias for which `is_in_use` holds. The chain has no
+    /// cycle, because the target of a new merge is never an alias.
     pub(crate) fn follow_aliases<'a>(
         &'a self,
         mut item: &'a ItemId,
@@ -54,7 +55,7 @@ impl Inventory {
         item
     }
 
-    /// The slot that has taken over from a merged row, or else `slot`.
+    /// If a merge has removed the row in `slot`, returns the slot of the row that replaced it. Otherwise returns `slot`.
     pub(crate) fn current_slot(&self, slot: RowSlot) -> RowSlot {
         let row = self.rows.get(slot);
         if !row.removed {
@@ -75,15 +76,15 @@ impl Inventory {
             .filter_map(|item| self.recent.merges().get((store, item)))
     }
 
-    /// The latest count that has seen the goods which are on row `ix` and were `named` so. Before their balance was added to that
-    /// row, its counts saw other goods.
+    /// The latest count that covers the goods which a report calls `named` and which are on row `ix`. That is the row's latest count,
+    /// unless a merge added the balance of `named` afterwards. In that case it is the latest count of the merged row.
     pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
         let own = self.latest_count(ix);
         let store = self.stores.text(self.rows.get(ix).store);
         self.added_after(store, named, own).map_or(own, |merge| merge.latest_count)
     }
 
-    /// The merge that has added the balance of a row to another after `count`.
+    /// The first merge after `count` that added the item's balance to another row. Without a `count`, the first such merge.
     pub(crate) fn added_after<'a>(
         &'a self,
         store: &'a StoreId,

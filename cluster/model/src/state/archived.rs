@@ -61,8 +61,8 @@ enum Encoded {
     RelativeOrder(Order, Option<Box<OrderDetail>>, StoredHold, Option<Box<OrderExtension>>, OrderTags),
 }
 
-/// Replaces the values that repeat one of the order's own, or nearly so, by their difference from it. The differences are the same in
-/// most orders, so they compress to nothing. A second call restores the values.
+/// Delta-encodes the hold's ids, sequence numbers and end time, and the order's queue position, against the order's own values. The deltas
+/// are the same in most orders, so they compress well. The function is its own inverse, so it also decodes.
 fn toggle_relative(order: &Order, hold: &mut Hold, extension: Option<&mut OrderExtension>) {
     let xor = |one: Uuid, other: Uuid| Uuid::from_u128(one.as_u128() ^ other.as_u128());
     hold.id = HoldId::from_uuid(xor(order.hold.uuid(), hold.id.uuid()));
@@ -87,9 +87,10 @@ impl Body {
         }
     }
 
-    /// Encodes the record for `position` in the archive.
+    /// Encodes the record for `position` in the archive. The variant of [`Encoded`] depends on which optional fields it has.
     pub fn archive(self, position: Seq, rules: Rules) -> ArchivedRecord {
-        let ((id, hold), mut reference) = (self.ids(), None);
+        let (id, hold) = self.ids();
+        let mut reference = None;
         let encoded = match self {
             Self::Hold(stored) => Encoded::Hold(stored),
             Self::Order(mut order, mut stored) => {
@@ -122,8 +123,8 @@ impl Body {
         ArchivedRecord { position, id, hold, reference, body: Arc::from(codec::encode(&encoded)) }
     }
 
-    /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state and
-    /// has the ids by which it was found.
+    /// Decodes and validates an archived record. Returns `None` if it is corrupt: the body does not decode, is still open, refers to a row
+    /// slot at or above `row_slots`, or has other ids than the header.
     pub fn of(record: &ArchivedRecord, row_slots: u64) -> Option<Self> {
         let is_row = |row: RowSlot| u64::from(row) < row_slots;
         let is_ended = |StoredHold { hold, .. }: &StoredHold| {
@@ -182,8 +183,7 @@ impl ArchivedRecord {
         Body::of(self, u64::MAX).is_some()
     }
 
-    /// For an idempotency key, the record that its stored reply shows, and for a marker its document. A look-up that finds
-    /// either must look that up too.
+    /// The hold, order or transfer that an archived idempotency key or marker points to. A look-up must fetch that record too.
     #[must_use]
     pub fn refers_to(&self) -> Option<ArchiveId> {
         let (ArchiveId::Key(_) | ArchiveId::Event(_)) = self.id else { return None };

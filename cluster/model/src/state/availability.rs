@@ -86,38 +86,35 @@ impl Inventory {
             .iter()
             .zip(0_usize..)
             .filter_map(|(store, at)| Some((self.stores.find(store.as_str())?, at)));
+        // A store that is listed twice is read once. `repeats` pairs the position that is read with each duplicate.
         let (mut wanted, mut repeats, mut found) = (Vec::from_iter(interned), Vec::new(), Vec::new());
         wanted.sort_unstable();
         wanted.dedup_by(|later, first| {
             repeats.extend((later.0 == first.0).then_some((first.1, later.1)));
             later.0 == first.0
         });
-        // What a row offers, and whether it also offers its incoming units.
+        // Returns a row's sellable quantity, and whether its incoming units may be added to that.
         let offer = |ix: RowSlot| {
             let row = self.rows.get(ix);
             if self.is_off_sale(ix) { (0, false) } else { (row.offered(), !row.retired) }
         };
         let of_row = |ix: RowSlot| {
-            let transfers = self
-                .transfers
-                .arriving_at(ix)
-                .map(|transfer| (transfer.expected_at(), transfer.in_transit()));
+            let arriving = self.transfers.arriving_at(ix);
+            let transfers = arriving.map(|transfer| (transfer.expected_at(), transfer.in_transit()));
             let (offered, takes_holds) = offer(ix);
             PairAvailability::new(offered, self.rows.get(ix).on_hand(), transfers)
                 .accepting(due.filter(|_| takes_holds))
         };
-        // A kit lists no deliveries, and many kits can share a row that has many.
+        // Sums a component's incoming units without listing them: a kit shows no deliveries, and many kits can share the row.
         let of_component = |ix: RowSlot| {
             let (row, (offered, takes_holds)) = (self.rows.get(ix), offer(ix));
             let accepted = due
                 .filter(|due| takes_holds && !due.is_empty())
                 .map_or(0, |due| self.transfers.due_within(ix, due.clone()));
-            PairAvailability::new(
-                offered.saturating_add_unsigned(accepted),
-                row.on_hand(),
-                std::iter::empty(),
-            )
+            let sellable = offered.saturating_add_unsigned(accepted);
+            PairAvailability::new(sellable, row.on_hand(), std::iter::empty())
         };
+        // Appends one result per store. A store without a row for `item` falls back to the item that it was merged into.
         let mut append = |item: &ItemId,
                           read: &dyn Fn(RowSlot) -> PairAvailability,
                           pairs: &mut Vec<Option<PairAvailability>>| {
@@ -154,8 +151,8 @@ impl Inventory {
         pairs
     }
 
-    /// Fills the empty list `found` with the position and the row slot for each of `stores` that has a row for `item`.
-    /// `stores` has interned numbers and positions, and is sorted.
+    /// Finds the rows of `item` in `stores`, which is a sorted list of (interned store, position in the caller's list). Pushes (position,
+    /// row slot) for each row onto `found`, which must be empty.
     pub(crate) fn find_item_rows(
         &self,
         item: u32,
@@ -164,14 +161,12 @@ impl Inventory {
     ) {
         let rows = self.rows.of_item(item);
         if rows.len() > SCANNED_ROWS_PER_STORE * stores.len() {
-            found.extend(
-                stores
-                    .iter()
-                    .filter_map(|&(store, position)| Some((position, self.find_interned_row(store, item)?))),
-            );
+            let look_up =
+                |&(store, position): &(u32, usize)| Some((position, self.find_interned_row(store, item)?));
+            found.extend(stores.iter().filter_map(look_up));
             return;
         }
-        // A loop of its own lets the cache misses overlap. A row spans several cache lines, so read a field in each.
+        // Touch all rows in a separate loop, so that their cache misses overlap. Each field is in another cache line.
         found.extend(rows.iter().map(|&ix| {
             let row = self.rows.get(ix);
             black_box((row.available, row.backorder_limit, row.retired));
@@ -203,9 +198,8 @@ impl Inventory {
 
     /// The groups whose ids sort after `after`, in that order.
     pub fn groups(&self, after: Option<&GroupId>) -> impl Iterator<Item = GroupView> + use<'_> {
-        let later = self
-            .groups
-            .range::<GroupId, _>((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        let range = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        let later = self.groups.range::<GroupId, _>(range);
         later.map(|(id, group)| group.view(id))
     }
 }

@@ -1,4 +1,4 @@
-//! The tables that refuse every newcomer at a limit, for the node's metrics and health checks. No figure here needs a scan.
+//! Reports the usage of the tables that refuse new records when full, for the node's metrics and health checks. Nothing here scans.
 
 use super::letter_rooms::NOTICE_BYTES;
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
 /// those without a limit stop counting at [`MAX_LAUNCH_OWNERS`] baskets in all.
 const MAX_EXAMINED_LAUNCHES: usize = 128;
 
-/// The use of a replicated table that takes no new records at its limit.
+/// The usage of a replicated table that refuses new records at its limit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CappedTable {
@@ -35,7 +35,7 @@ impl CappedTable {
 }
 
 impl Inventory {
-    /// Every such table. Of the launches with a limit per owner, it has the one with the most owners.
+    /// The usage of every capped table. Each launch has its own table of owners, and only the fullest one is reported.
     #[must_use]
     pub fn capped_tables(&self) -> Vec<CappedTable> {
         let (config, fixed) = (&self.config, CappedTable::fixed);
@@ -69,6 +69,7 @@ impl Inventory {
         tables
     }
 
+    /// The table of owners of the launch that has the most, among the launches with a purchase limit per owner.
     fn fullest_launch(&self) -> CappedTable {
         let totals = &self.recent.launch_totals;
         let limited = totals.largest_first().take(MAX_EXAMINED_LAUNCHES).find_map(|(owners, id)| {

@@ -53,11 +53,11 @@ pub struct CatalogFilter {
 }
 
 impl CatalogFilter {
+    /// Whether the item passes the filters on category, supplier, attributes and stop-sale.
     fn matches_details(&self, tags: &TaggedItem) -> bool {
         let has = |wanted: &Option<String>, known: &Option<Reference>| {
-            wanted
-                .as_ref()
-                .is_none_or(|wanted| known.as_ref().is_some_and(|it| is_same_name(it.as_str(), wanted)))
+            let Some(wanted) = wanted else { return true };
+            known.as_ref().is_some_and(|name| is_same_name(name.as_str(), wanted))
         };
         let has_attribute = |(key, value): &(String, String)| {
             let mut known = tags.attributes.iter().flat_map(Metadata::as_map);
@@ -70,7 +70,7 @@ impl CatalogFilter {
     }
 }
 
-/// Whether two names differ at most in case and accents, as those of one category often do in files.
+/// Whether two names are equal when case and accents are ignored. Imported files often spell one category in several ways.
 #[must_use]
 pub fn is_same_name(one: &str, other: &str) -> bool {
     if one.is_ascii() && other.is_ascii() {
@@ -79,7 +79,7 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
     name_key(one) == name_key(other)
 }
 
-/// A text that is equal for the names that [`is_same_name`] accepts.
+/// Normalizes a name for use as a map key. Two names have the same key exactly if [`is_same_name`] accepts them.
 #[must_use]
 pub fn name_key(name: &str) -> String {
     let mut key = String::new();
@@ -88,8 +88,8 @@ pub fn name_key(name: &str) -> String {
 }
 
 impl FrozenCatalog {
-    /// Up to `limit` matching items, in the order in which they were first put. It may read the whole catalog, except that a
-    /// page with [`CatalogFilter::contains`] ends early.
+    /// Returns up to `limit` matching items in insertion order. It may scan the whole catalog, except that a search with
+    /// [`CatalogFilter::contains`] ends its page after a fixed number of entries.
     #[must_use]
     pub fn find(&self, filter: &CatalogFilter, after: Option<u64>, limit: usize) -> Page<CatalogItem> {
         let (mut query, mut name) = (String::new(), String::new());
@@ -138,7 +138,7 @@ impl FrozenCatalog {
     }
 }
 
-/// Scripts without case, such as Chinese, often have no spaces either, so a word may start at any of their letters.
+/// Whether a word of `name` starts with `word`. In scripts without case, such as Chinese, a word may start at any letter.
 fn starts_word(name: &str, word: &str) -> bool {
     let continues = |c: char| c.is_lowercase() || c.is_ascii_digit();
     name.match_indices(word).any(|(at, _)| !word.starts_with(continues) || !name[..at].ends_with(continues))
@@ -195,8 +195,8 @@ impl Inventory {
         Some((entry.view()?, qty))
     }
 
-    /// What an event with this code would move: the item's entry, which is blank if it only has rows, and the units of one scan,
-    /// unless a weight is missing.
+    /// Resolves a barcode as a store event would. Returns the item's catalog entry (blank if the item only has rows) and the units that one
+    /// scan stands for (`None` if the code lacks a weight).
     #[must_use]
     pub fn scan(&self, code: &Code) -> Option<(CatalogItem, Option<Quantity>)> {
         if !self.rules().labels_are_read {
@@ -225,7 +225,7 @@ impl Inventory {
         self.catalog.digest()
     }
 
-    /// Copies the catalog. That takes about as long as a snapshot of as many rows does, which is microseconds.
+    /// Takes an immutable copy of the catalog. It shares the state's pages, so this takes microseconds.
     #[must_use]
     pub fn freeze_catalog(&self) -> FrozenCatalog {
         let catalog = &self.catalog;
@@ -236,7 +236,8 @@ impl Inventory {
         }
     }
 
-    /// The item that a store means, and the units that one of them stands for. An unknown id stands for itself.
+    /// Resolves an id or barcode to an item and its units per scan, using the catalog as of `at`. An unknown id resolves to itself, and an
+    /// unknown barcode is refused.
     pub(crate) fn resolve(&self, named: &ItemRef, at: Option<UtcMillis>) -> Result<Identified, Refusal> {
         let Ok(found) = if self.rules().labels_are_read {
             identify(&DatedCatalog(self, at), self.catalog.scale_labels(), named)
@@ -250,7 +251,7 @@ impl Inventory {
         }
     }
 
-    /// The rule of model version 7, which knows only ids and the keys of codes.
+    /// Resolves an id or barcode as model version 7 does, without scale labels. Each falls back to being read as the other.
     fn identify_by_key(&self, named: &ItemRef, at: Option<UtcMillis>) -> Option<Identified> {
         let by_id =
             |id: &str| ItemId::verbatim(id).ok().filter(|item| self.is_item(item, at)).map(Identified::from);
@@ -267,14 +268,14 @@ impl Inventory {
         }
     }
 
-    /// The item that a count means. Only an event's id may be a code, because an import names a new item by counting it.
+    /// Resolves the item of a count. Only a store event may give a barcode as the id: in an import, an unknown id is a new item.
     pub(crate) fn counted_item(&self, fact: &FactRef<'_>) -> Identified {
         let may_be_code = self.rules().labels_are_read && fact.event.is_some();
         let found = may_be_code.then(|| self.resolve(&fact.item.clone().into(), fact.occurred_at).ok());
         found.flatten().unwrap_or_else(|| fact.item.clone().into())
     }
 
-    /// Whether a fact creates the row that a store lacks for an item. An unknown store or item is more likely a mistyped id.
+    /// Whether a fact may create the missing row of `item` in `store`. Both must be known, because an unknown id is likely a typo.
     pub(crate) fn fact_creates_row(&self, store: &StoreId, item: &ItemId) -> bool {
         self.rules().facts_create_rows
             && self.catalog.contains(item)
@@ -286,6 +287,7 @@ impl Inventory {
         self.has_rows(item) || self.kit_as_of(item, at).is_some()
     }
 
+    /// The item and quantity that a barcode stood for at time `at`, or stands for now. Late events need the earlier meaning.
     fn code_as_of(&self, code: &str, at: Option<UtcMillis>) -> Option<(ItemId, Quantity)> {
         let past = at.filter(|_| self.recent.weight(Class::Catalog) > 0).and_then(|at| {
             self.recent.past_codes().list(&key_of(code)).iter().find(|(until, _)| at < *until)
@@ -294,7 +296,7 @@ impl Inventory {
             .or_else(|| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty)))
     }
 
-    /// A kit's components before each of its recent changes.
+    /// A kit's earlier component lists, each with the time until which it applied.
     pub(crate) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
         if self.recent.weight(Class::Catalog) > 0 { self.recent.past_kits().list(item) } else { &[] }
     }
@@ -311,7 +313,8 @@ impl Inventory {
         self.past_kits(kit).iter().flat_map(|(_, parts)| parts.iter()).map(|(part, _)| part.clone()).collect()
     }
 
-    /// The components of which a kit takes stock. If none is tracked, those are all of them, because a hold needs a line.
+    /// The components that selling `kit` takes from stock, which are the tracked ones, or `None` if it is not a kit. If no component is
+    /// tracked, returns all of them, because a hold needs at least one line.
     pub(crate) fn stocked_components(&self, kit: &ItemId) -> Option<Components> {
         let parts = self.catalog.components(kit)?;
         let tracked = || parts.iter().filter(|(part, _)| !self.catalog.tags(part).untracked);
@@ -327,8 +330,8 @@ impl Inventory {
         self.items.find(item.as_str()).map_or(&[], |item| self.rows.of_item(item))
     }
 
-    /// The view that stands in for a row that does not exist, in the reply to a sale or receipt that named a kit or a code. A kit's
-    /// balances are the whole kits that its components make up. Any other such view is blank.
+    /// Builds a row view for the response to a sale or receipt that named a kit or a barcode, which have no row. A kit shows the whole kits
+    /// that its components make up, a barcode shows its item's row, and anything else shows zeros.
     pub(crate) fn stand_in_view(&self, key: RowKey) -> RowView {
         let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
         let Ok(found) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
@@ -350,7 +353,7 @@ impl Inventory {
     }
 }
 
-/// The stocked items in `qty` of `item`: the components of its `kit`, or else the item itself.
+/// Expands `qty` of `item` into quantities of stocked items: the components if `kit` is given, otherwise the item itself.
 pub fn components_of(
     item: &ItemId,
     kit: Option<&Components>,

@@ -1,7 +1,4 @@
-//! Reads holds, orders, transfers and idempotency keys whether they are in memory or archived.
-//!
-//! The model does no I/O. A [`History`] therefore notes each id that may be on disk, and its caller fetches those records and reads
-//! again.
+//! The model does no I/O. A [`History`] therefore records each id that may be on disk. Its caller fetches those and reads again.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -18,8 +15,7 @@ use crate::{
 /// The results of archive look-ups. `None` means that the archive does not have the id.
 pub type Fetched = BTreeMap<ArchiveId, Option<ArchivedRecord>>;
 
-/// The inventory together with records that were fetched from the archive. Its results are valid only if
-/// [`Self::into_missing`] is empty.
+/// The inventory plus records that were fetched from the archive. Results are valid only if [`Self::into_missing`] is empty.
 pub struct History<'a> {
     inventory: &'a Inventory,
     fetched: &'a Fetched,
@@ -41,8 +37,8 @@ impl Inventory {
         History { inventory: self, fetched, missing: RefCell::default() }
     }
 
-    /// The cursors and ids of the first `limit` orders after `after` that are in memory and may have `reference`. The archive's
-    /// index has the others.
+    /// The cursors and ids of the first `limit` orders after `after` that may have `reference`, from the order table and the archive tail.
+    /// Matches by hash need verifying, and the caller finds older orders in the archive's index.
     #[must_use]
     pub fn orders_with_reference(
         &self,
@@ -82,7 +78,7 @@ impl History<'_> {
         self.order_if(order, |_, _| true)
     }
 
-    /// Looks up an order, if it matches `query` and has this list cursor. An id that was trimmed and used again has another.
+    /// Looks up an order if it matches `query` and has this list cursor. The cursor tells apart orders that reuse a trimmed id.
     #[must_use]
     pub fn order_at(&self, cursor: u64, order: OrderId, query: &OrderQuery<'_>) -> Option<OrderView> {
         let matches = self.order_test(query);
@@ -143,7 +139,8 @@ impl History<'_> {
         self.item_units(&order, &stored.hold, item)
     }
 
-    /// The order that a store has named for the sale `seq`, although it could not take those goods.
+    /// The order that the movement `seq` was reported for, if the movement does not name it, as when the order could not take the goods.
+    /// The link is stored in a marker, which is an entry in the store events' dedup table.
     #[must_use]
     pub fn order_of_sale(&self, seq: Seq) -> Option<OrderId> {
         let marker = crate::wire::key::filed_record_id(seq);
@@ -156,6 +153,7 @@ impl History<'_> {
         if let ArchiveId::Order(order) = document? { Some(order) } else { None }
     }
 
+    /// Looks up an order in memory or in the archive, and builds its view only if it `matches`.
     fn order_if(&self, order: OrderId, matches: impl Fn(&Order, &Hold) -> bool) -> Option<OrderView> {
         if let Some(ix) = self.orders.find(order) {
             let order = self.orders.get(ix);
@@ -178,7 +176,7 @@ impl History<'_> {
         })
     }
 
-    /// Whether `key` is within its window, whichever request it was stored with.
+    /// Whether `key` is still remembered, in memory or in the archive. The request that it was stored with is not compared.
     #[must_use]
     pub fn has_idempotency_key(&self, key: Key) -> bool {
         self.inventory.has_idempotency_key(key)
@@ -198,6 +196,7 @@ impl History<'_> {
         holds::view(&hold, block_reason, &self.clock, |row| self.row_key(row))
     }
 
+    /// Decodes a record from the archive tail or from `fetched`. If it may be on disk and was not fetched, adds its id to `missing`.
     fn archived(&self, id: ArchiveId) -> Option<Body> {
         let bounds = self.archive.bounds();
         let record = match (self.archive.find(id), self.fetched.get(&id)) {

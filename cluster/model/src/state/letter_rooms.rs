@@ -1,9 +1,10 @@
-//! How full the dead letters are, and which of them share their limits.
+//! Reads the usage of the dead letter table. A *room* is a category of letters with its own limits on count and bytes: failures, notices,
+//! or notices about receipts. A flood of one category therefore cannot displace another.
 
 use crate::tables::registry::letter_bytes;
 use crate::{DroppedNotices, Inventory, LetterBody, LetterKind, LetterRoom, LetterSummary, StoreId};
 
-/// No notice of the state machine counts as more bytes than this, unless it lists items.
+/// An upper bound on the accounted size of a notice that lists no items.
 pub(super) const NOTICE_BYTES: u64 = 1024;
 
 impl Inventory {
@@ -35,7 +36,7 @@ impl Inventory {
         self.letters.usage.of(rooms, store).0
     }
 
-    /// The room whose limits apply to a letter. Below model version 10, all letters are in that of failures.
+    /// The room (category) whose limits apply to a letter. Below model version 10, all letters share the limits of failures.
     #[must_use]
     pub fn letter_room(&self, letter: &LetterSummary) -> LetterRoom {
         if self.rules().letter_rooms {
@@ -45,7 +46,7 @@ impl Inventory {
         }
     }
 
-    /// Like [`Self::dead_letter_usage`], for the letters with which a new one of `room` shares its limits.
+    /// The number and bytes of the letters that count against the limits of `room`. Without rooms, that is all letters.
     #[must_use]
     pub fn letter_room_usage(&self, room: LetterRoom, store: Option<&StoreId>) -> (u64, u64) {
         if self.rules().letter_rooms {
@@ -55,7 +56,7 @@ impl Inventory {
         }
     }
 
-    /// The notices that could not be stored.
+    /// How many notices were dropped at a limit, when that last happened, and whether new ones would be dropped too.
     #[must_use]
     pub fn dropped_notices(&self) -> DroppedNotices {
         let is_full =
@@ -75,11 +76,12 @@ impl Inventory {
             && size.saturating_add(bytes) <= self.config.dead_letter_cap_bytes
     }
 
+    /// Whether the heuristic of earlier model versions is on that raises notices about suspicious receipts.
     pub(crate) fn guesses_at_receipts(&self) -> bool {
         self.config.retention.receipt_notices && !self.rules().receipts_not_guessed
     }
 
-    /// Under model version 9, notices about receipts leave half of the letters to the events that could not be booked.
+    /// Whether receipt notices are suppressed: model version 9 keeps half of the table free for events that could not be booked.
     pub(crate) fn withholds_receipt_notices(&self) -> bool {
         self.rules().filed_reports
             && !self.rules().letter_rooms

@@ -17,7 +17,7 @@ impl Inventory {
     #[must_use]
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
         let mut search_bytes = 0;
-        let brought: usize = requests
+        let request_bytes: usize = requests
             .iter()
             .map(|request| {
                 let (pairs, parts) = self.sourcing_size(&request.command);
@@ -26,17 +26,17 @@ impl Inventory {
                 request.memory_bytes() + (parts + self.kit_lines(&request.command)) * LINE_BYTES
             })
             .sum();
-        let brought = brought + search_bytes;
-        let names_more = |request: &Request| {
+        let request_bytes = request_bytes + search_bytes;
+        let names_record = |request: &Request| {
             matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
         };
-        if !requests.iter().any(names_more) {
-            return brought;
+        if !requests.iter().any(names_record) {
+            return request_bytes;
         }
-        let mut made = BTreeMap::new();
-        let named: usize =
-            requests.iter().map(|request| self.referenced_lines(&request.command, &mut made)).sum();
-        brought + named * LINE_BYTES
+        let mut created = BTreeMap::new();
+        let referenced: usize =
+            requests.iter().map(|request| self.referenced_lines(&request.command, &mut created)).sum();
+        request_bytes + referenced * LINE_BYTES
     }
 
     /// The lines that a command's kits add to its hold.
@@ -51,7 +51,7 @@ impl Inventory {
         added.min(usize::try_from(self.config.max_hold_lines).unwrap_or(usize::MAX))
     }
 
-    /// The rows that a command's group lines are matched against, and the lines that a split can produce.
+    /// Upper bounds for a command that sources from groups: the (item, store) pairs to examine, and the lines that splitting adds.
     fn sourcing_size(&self, command: &Command) -> (usize, usize) {
         let (mut pairs, mut parts) = (0, 0);
         for line in command.sourced_lines() {
@@ -63,33 +63,31 @@ impl Inventory {
                 if *allow_split { stores.min(usize::try_from(line.qty.get()).unwrap_or(stores)) } else { 0 };
         }
         // Sourcing stops at these numbers of pairs and of lines.
-        (
-            pairs.min(usize::try_from(self.caps().sourcing_pairs).unwrap_or_default()),
-            parts.min(MAX_PAIRS as usize),
-        )
+        let max_pairs = usize::try_from(self.caps().sourcing_pairs).unwrap_or_default();
+        (pairs.min(max_pairs), parts.min(MAX_PAIRS as usize))
     }
 
-    /// The number of hold lines and payments in the hold or order that a command refers to. `made` counts, by hold or order id,
-    /// those that earlier commands of the batch will create.
-    fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
+    /// The number of hold lines and payments in the hold or order that a command refers to. `created` counts, by hold or order id, those
+    /// that earlier commands of the batch will create.
+    fn referenced_lines(&self, command: &Command, created: &mut BTreeMap<Uuid, usize>) -> usize {
         // The nil id stands for one that the node has yet to generate, so no two commands share it.
-        made.remove(&Uuid::nil());
+        created.remove(&Uuid::nil());
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
         let lines = lines
             + self.kit_lines(command)
             + command.cart().map_or(0, |cart| {
-                self.lines_of(cart).max(made.get(&cart.uuid()).copied().unwrap_or_default())
+                self.lines_of(cart).max(created.get(&cart.uuid()).copied().unwrap_or_default())
             });
         match properties.target {
             Target::NewHold(hold) => {
-                made.insert(hold.uuid(), lines);
+                created.insert(hold.uuid(), lines);
                 0
             }
             Target::Hold(hold) => {
-                let made = made.entry(hold.uuid()).or_default();
-                *made = command.sourced_lines().len().max(*made);
-                self.lines_of(hold).max(*made)
+                let created = created.entry(hold.uuid()).or_default();
+                *created = command.sourced_lines().len().max(*created);
+                self.lines_of(hold).max(*created)
             }
             Target::Order(order) => {
                 let known = self.orders.find(order).map_or(0, |ix| {
@@ -100,9 +98,9 @@ impl Inventory {
                     command.plain(),
                     Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. }
                 ));
-                let made = made.entry(order.uuid()).or_default();
-                *made += lines + payments;
-                known + *made
+                let created = created.entry(order.uuid()).or_default();
+                *created += lines + payments;
+                known + *created
             }
             Target::Row(..)
             | Target::NewTransfer { .. }

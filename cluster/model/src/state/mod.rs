@@ -72,6 +72,7 @@ use crate::version::Rules;
 use crate::{ClusterTime, Config, GroupId, ItemId, Seq, StoreId};
 
 /// The replicated state, which is the same on every member that has applied the same entries.
+#[derive(Default)]
 pub struct Inventory {
     pub(crate) clock: Clock,
     pub(crate) config: Config,
@@ -83,7 +84,7 @@ pub struct Inventory {
     pub(crate) holds: Holds,
     pub(crate) blocks: Slab<BlockReason>,
     pub(crate) groups: Groups,
-    /// The numbers under which the list of orders knows their groups. They are no part of the replicated state.
+    /// Interns the groups of reroutable orders for the list index. It is not part of the replicated state.
     pub(crate) rerouting_groups: Interner<GroupId>,
     pub(crate) monitors: Monitors,
     pub(crate) store_records: StoreRecords,
@@ -106,9 +107,19 @@ pub struct Inventory {
     pub(crate) undo: UndoLog,
 }
 
-impl Default for Inventory {
+impl Default for Clock {
+    /// The clock before the first entry.
     fn default() -> Self {
-        Self::new()
+        Self {
+            now: ClusterTime(0),
+            utc_offset_ms: None,
+            last_seq: Seq(0),
+            ledger_start: Seq(1),
+            model_version: 1,
+            last_number: 0,
+            version_10_after: Seq(0),
+            dropped_notices: None,
+        }
     }
 }
 
@@ -116,47 +127,7 @@ impl Inventory {
     /// The state before the first entry.
     #[must_use]
     pub fn new() -> Self {
-        Self {
-            clock: Clock {
-                now: ClusterTime(0),
-                utc_offset_ms: None,
-                last_seq: Seq(0),
-                ledger_start: Seq(1),
-                model_version: 1,
-                last_number: 0,
-                version_10_after: Seq(0),
-                dropped_notices: None,
-            },
-            config: Config::default(),
-            stores: Interner::default(),
-            items: Interner::default(),
-            rows: Rows::default(),
-            holds: Holds::default(),
-            transfers: Transfers::default(),
-            orders: Orders::default(),
-            claims: Claims::default(),
-            catalog: Catalog::default(),
-            recent: RecentTable::default(),
-            subscriptions: RegistryTable::default(),
-            letters: RegistryTable::default(),
-            api_keys: ApiKeys::default(),
-            keys: DedupTable::default(),
-            events: DedupTable::default(),
-            timeline: Timeline::default(),
-            agreements: Agreements::default(),
-            archive: ArchiveTail::default(),
-            sums: Sums::default(),
-            extras: RowExtras::default(),
-            oversold: ListIndex::default(),
-            blocks: Slab::default(),
-            groups: Groups::default(),
-            rerouting_groups: Interner::default(),
-            monitors: Monitors::default(),
-            store_records: StoreRecords::default(),
-            store_spellings: StoreSpellings::default(),
-            stocktakes: Stocktakes::default(),
-            undo: UndoLog::default(),
-        }
+        Self::default()
     }
 
     #[inline]
@@ -164,6 +135,7 @@ impl Inventory {
         Rules::for_version(self.clock.model_version)
     }
 
+    /// The hashes of a row's store id and item id. Digests use them to identify the row.
     pub(crate) fn row_names(&self, ix: RowSlot) -> RowNames {
         rows::names(self.rows.get(ix), &self.stores, &self.items)
     }

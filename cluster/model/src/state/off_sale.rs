@@ -1,5 +1,5 @@
-//! Tells which goods are off sale whatever their stock: those of a stopped item or a store that is not open, and those that a
-//! launch withholds.
+//! Tells which goods are off sale regardless of stock: those under a *stop-sale* (a ban, as for a recall), those in a store that is not
+//! open, and those held back by a *launch* (a start time or a purchase limit per owner).
 
 use crate::collections::btree::set_of;
 use crate::tables::catalog::Components;
@@ -21,7 +21,7 @@ impl Inventory {
         self.own_stop_sale(item).or_else(of_component)
     }
 
-    /// Every id under which stopped goods can be asked for: the items, their aliases and their kits, in order.
+    /// The stopped items, their aliases and the kits that contain them, sorted by id.
     #[must_use]
     pub fn stopped_items(&self) -> Vec<ItemId> {
         self.with_aliases_and_kits(self.catalog.stopped_items())
@@ -39,35 +39,35 @@ impl Inventory {
         self.catalog.launches().get(self.final_id(item))
     }
 
-    /// Whether the next entry removes counters of a launch that has ended.
+    /// Whether an ended launch still has purchase counters, which the following entries remove.
     #[must_use]
     pub fn has_ended_launches(&self) -> bool {
         !self.recent.ended_launches().list(()).is_empty()
     }
 
-    /// The number of owners that have counted units of an item's launch.
+    /// The number of owners with units that count against an item's launch.
     #[must_use]
     pub fn launch_owners(&self, item: &ItemId) -> u64 {
         self.launch(item).map_or(0, |launch| self.recent.launch_totals.all_owner_count(launch))
     }
 
-    /// The number of owners at which a launch takes no new one.
+    /// The number of owners at which a launch refuses new ones.
     ///
-    /// While the sweep is behind, any of its owners may have only overdue holds, and no index tells which. So it takes as many again:
-    /// a whole launch of abandoned carts then keeps nobody out, and the command has no holds to search for or to expire.
+    /// The limit doubles while overdue holds await expiry, because no index tells which owners have only such holds. A launch full of
+    /// abandoned carts then blocks no buyer, and the command need not search for holds to expire.
     pub(crate) fn max_launch_owners(&self) -> u64 {
         let is_behind = self.rules().overdue_owners_make_room && self.holds.has_overdue();
         if is_behind { 2 * MAX_LAUNCH_OWNERS } else { MAX_LAUNCH_OWNERS }
     }
 
-    /// The units of an item that count against an owner's limit.
+    /// The units of an item that count against an owner's purchase limit in the item's launch.
     #[must_use]
     pub fn launch_units(&self, item: &ItemId, owner: &Owner) -> u64 {
         let counted = self.launch(item).map_or(0, |launch| self.recent.launch_totals.counted(launch, owner));
         counted.min(crate::MAX_TOTAL)
     }
 
-    /// When the launches of an item and of its components have all started, if that is after `now`.
+    /// The latest start time among the launches of an item and its components, if that is after `now`.
     #[must_use]
     pub fn upcoming_start(&self, item: &ItemId, now: UtcMillis) -> Option<UtcMillis> {
         if !self.catalog.has_launches() {
@@ -92,13 +92,14 @@ impl Inventory {
         goods.filter(|(item, _)| self.launch(item).is_some())
     }
 
+    /// Extends `items` with their aliases and the kits that contain any of them, sorted and without duplicates.
     fn with_aliases_and_kits(&self, items: impl Iterator<Item = ItemId>) -> Vec<ItemId> {
         let ids = Vec::from_iter(items.flat_map(|item| self.ids_of(&item)));
         let kits = ids.iter().flat_map(|id| self.catalog.kit_entries_with(id)).map(|kit| kit.item);
         set_of(kits.chain(ids.iter().cloned())).into_iter().collect()
     }
 
-    /// The rows that an item and its aliases have had, each with its last movement, in the order of their keys.
+    /// The last movement of each row that an item or its aliases have ever had, sorted by row key.
     #[must_use]
     pub fn item_heads(&self, item: &ItemId) -> Vec<(RowKey, Seq)> {
         let ids = self.ids_of(item);
@@ -126,8 +127,8 @@ impl Inventory {
         self.state_of_row(row) != TradingState::Open || self.is_row_stopped(row)
     }
 
-    /// The stopped item that may keep a hold's units on `row` from the buyer: the row's own, or a kit with it that the hold has had.
-    /// [`Self::stopped_rows`] tells which units it does keep.
+    /// The stopped item that may affect a hold's units on `row`: the row's own item, or a kit of the hold that contains it.
+    /// [`Self::stopped_rows`] determines how many units are affected.
     pub(crate) fn stopped_item_on<'a>(&'a self, hold: &Hold, row: RowSlot) -> Option<&'a ItemId> {
         let item = self.items.text(self.rows.get(row).item);
         if self.is_row_stopped(row) { Some(item) } else { self.stopped_kit_with(self.kits_of(hold), item) }
@@ -149,6 +150,7 @@ impl Inventory {
         open.filter_map(|line| Some(stopped.get(&line.row)?.0.clone())).collect()
     }
 
+    /// The first of `kits` that contains `item` and has a stop-sale of its own.
     pub(crate) fn stopped_kit_with<'a>(
         &self,
         kits: &'a [(ItemId, Components)],

@@ -133,10 +133,10 @@ impl Inventory {
     /// A page of up to `limit` of an item's rows across all stores. `after` is the previous page's cursor.
     #[must_use]
     pub fn rows_of_item(&self, item: &ItemId, after: Option<u64>, limit: usize) -> Page<RowView> {
-        let rows = self.items.find(item.as_str()).map_or(&[][..], |item| self.rows.of_item(item));
-        self.page(rows, after, limit)
+        self.page(self.item_slots(item), after, limit)
     }
 
+    /// A page of `rows`, which must be in creation order. The cursor is the creation number of the last row returned.
     fn page(&self, rows: &[RowSlot], after: Option<u64>, limit: usize) -> Page<RowView> {
         let number = |ix: RowSlot| self.rows.get(ix).number.get();
         let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
@@ -205,7 +205,7 @@ impl Inventory {
         self.subscriptions.find(id.uuid()).is_some_and(|ix| self.subscriptions.get(ix).order_events)
     }
 
-    /// The last ledger record from before the raise to model version 10, or `None` below that version.
+    /// The last ledger record written before the upgrade to model version 10, or `None` below that version.
     #[must_use]
     pub const fn version_10_after(&self) -> Option<Seq> {
         if self.rules().sellable_on_movements { Some(self.clock.version_10_after) } else { None }
@@ -268,23 +268,19 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// The earliest time at which the leader should propose a tick: a hold expires, a store becomes silent, a pause begins or ends, records wait to be archived,
-    /// or a large group of holds that will expire soon must be indexed by row. Indexing affects no outcome, so this time may differ
-    /// between members.
+    /// The earliest time at which the leader should propose a tick: a hold expires, a store becomes silent, a pause begins or ends, a
+    /// review is due, records wait to be archived, or a burst of expiring holds must be indexed. The last may differ between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
         let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
         let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
         let review = self.recent.oldest(Class::Reviews).map(|since| since.plus(REVIEW_DELAY_MS));
         let (now_utc, _) = self.clock.utc();
-        let pause = self
-            .store_records
-            .next_change()
+        let next_change = self.store_records.next_change();
+        let pause = next_change
             .map(|(at, _)| self.clock.now.plus(at.0.saturating_sub(now_utc.0).max(0).unsigned_abs()));
-        [self.next_deadline(), silence, pause, review, self.holds.next_indexing_time(), eviction]
-            .into_iter()
-            .flatten()
-            .min()
+        let indexing = self.holds.next_indexing_time();
+        [self.next_deadline(), silence, pause, review, indexing, eviction].into_iter().flatten().min()
     }
 
     /// Whether an order has a due refund that does not wait for a capture.
@@ -343,14 +339,15 @@ impl Inventory {
 
     pub(crate) fn order_view(&self, order: &Order) -> OrderView {
         let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
-        let (mut view, backorders) =
-            (order.view(self.hold_view(hold), self.rules()), self.backorders(order, hold));
+        let mut view = order.view(self.hold_view(hold), self.rules());
+        let backorders = self.backorders(order, hold);
         if !backorders.is_empty() {
             view.detail.get_or_insert_default().backorders = backorders;
         }
         self.with_stopped_units(view, order, hold)
     }
 
+    /// Adds to `view` the order's units that are under a stop-sale, if there are any.
     #[inline]
     pub(super) fn with_stopped_units(&self, mut view: OrderView, order: &Order, hold: &Hold) -> OrderView {
         if self.catalog.has_stop_sales() && self.rules().recalls_by_unit {
@@ -368,7 +365,7 @@ impl Inventory {
         Some(Line { store, item, qty: Quantity::new(qty).ok()? })
     }
 
-    /// Every change of a transfer has a movement, so its last one serves as its version.
+    /// The version for conditional updates. Every change of a transfer writes a movement, so its last sequence number serves.
     pub(crate) fn transfer_version(&self, transfer: &Transfer) -> Option<u64> {
         self.rules().transfer_and_stocktake_versions.then_some(transfer.last_seq)
     }
@@ -486,11 +483,12 @@ fn numbered_page<T: RegistryRecord, V>(found: &[&T], limit: usize, view: impl Fn
     Page { items: shown.iter().map(|record| view(record)).collect(), next }
 }
 
-/// The digest of the clock, the settings and the archive's counters. They are small enough to hash on demand.
+/// The digest of the clock, the settings and the archive's counters, which are small enough to hash on demand. A field from a later model
+/// version is hashed only if it is not at its default, so that older states keep their digest.
 fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
-    let released = xxh3_128(&codec::encode(&(clock, config)));
+    let base = xxh3_128(&codec::encode(&(clock, config)));
     if clock.model_version < ARCHIVE_VERSION {
-        return released;
+        return base;
     }
     let later = match config.retention.unpaid_order_ms {
         ttl_ms if config.retention.require_known_stores => {
@@ -511,8 +509,7 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
         0 => 0,
         ttl_ms => digest::hash(DigestKind::DefaultHoldTtl, &codec::encode(&ttl_ms)),
     };
-    released
-        .wrapping_add(hold_ttl)
+    base.wrapping_add(hold_ttl)
         .wrapping_add(digest::hash(DigestKind::Retention, &later))
         .wrapping_add(raise)
         .wrapping_add(notices)

@@ -1,5 +1,5 @@
-//! Replaces the aliases in a command before its rule sees them. Facts and tallies are left to the rules that resolve their codes.
-//! Creating, retiring and reactivating a row never follow an alias, or tidying up the old id would retire the new one.
+//! Replaces the ids of merged items (aliases) in a command before it is applied. Facts and tallies are left to the rules that resolve their
+//! codes. Creating, retiring and reactivating a row never follow an alias, or retiring the old id would retire the new one.
 
 use crate::{Command, Goods, Inventory, ItemId, Line, OrderAction, RowKey, Source, SourcedLine, StoreId};
 
@@ -7,7 +7,7 @@ use crate::{Command, Goods, Inventory, ItemId, Line, OrderAction, RowKey, Source
 type Named<'a> = (Option<&'a StoreId>, &'a mut ItemId);
 
 impl Inventory {
-    /// `command` with the ids that its items have now, if that changes it.
+    /// A copy of `command` with each alias replaced by the id that it resolves to, or `None` if nothing would change.
     pub(crate) fn without_aliases(&self, command: &Command) -> Option<Command> {
         if !self.catalog.has_aliases() {
             return None;
@@ -27,14 +27,15 @@ impl Inventory {
         (renamed != *command).then_some(renamed)
     }
 
-    /// Like [`Self::stocked_as`], but a row that was removed before the merge keeps its id until the store has the target's. Its ended
-    /// orders still name it.
+    /// Like [`Self::stocked_as`], for a command on an order. A row that was removed before the merge keeps its id until the store has a row
+    /// for the merge's target, because ended orders still name it.
     fn ordered_as(&self, store: &StoreId, item: &ItemId) -> ItemId {
         let slot = self.row_slot(store, item).map(|slot| self.current_slot(slot));
         slot.map_or_else(|| self.stocked_as(store, item), |slot| self.row_key(slot).item)
     }
 }
 
+/// Mutable references to the item ids in `command` that follow aliases, each with its store.
 fn named_items(command: &mut Command) -> Vec<Named<'_>> {
     match command {
         Command::Qualified(qualified) => {
@@ -66,11 +67,10 @@ fn named_items(command: &mut Command) -> Vec<Named<'_>> {
                 Goods::Lines { lines, .. } => of_sourced(lines),
                 Goods::Cart(_) => Vec::new(),
             },
-            OrderAction::Pick { lines, cleared } => cleared
-                .iter_mut()
-                .map(of_row)
-                .chain(of_lines(lines.as_deref_mut().unwrap_or_default()))
-                .collect(),
+            OrderAction::Pick { lines, cleared } => {
+                let picked = of_lines(lines.as_deref_mut().unwrap_or_default());
+                cleared.iter_mut().map(of_row).chain(picked).collect()
+            }
             _ => Vec::new(),
         },
         _ => Vec::new(),

@@ -1,4 +1,4 @@
-//! Reads what a run has changed besides stock.
+//! Reads the changes to row settings and catalog entries that a run (an import or a posted stocktake) has made, for undoing it.
 
 use crate::{
     Inventory, ItemId, Recorded, RowSettings, RunChange, RunChangeView, RunId, Scan, StoreId, codec,
@@ -28,7 +28,7 @@ impl Inventory {
         scan
     }
 
-    /// The settings of the item's row in `store`, or else its catalog entry.
+    /// The current values of what a run can change: the settings of the item's row in `store`, or without a store its catalog entry.
     pub(crate) fn recorded(&self, store: Option<&StoreId>, item: &ItemId) -> Recorded {
         let Some(store) = store else {
             let entry = self.catalog.get(item).map(|mut entry| {

@@ -1,10 +1,10 @@
-//! Reads stocktakes and their lines.
+//! Reads stocktakes and their lines. A *tally* is one counter's quantity of an item, and *posting* books the sums as counts.
 //!
 //! A line's variance depends on what has moved since its count, which only the ledger knows. As for any late count, the state yields a
 //! query, and the caller runs it without holding the lock.
 //!
-//! A later count of a row supersedes its tallies. A book entry that agrees with the books, such as a line of the nightly file, has not
-//! seen the shelf. If only such *repetitions* follow a tally, the leader withdraws them before it books the count.
+//! A later count of a row supersedes its tallies. The exception is a *repetition*: an imported count that only restates the balance,
+//! without anyone having looked at the shelf. If only repetitions follow a tally, the leader withdraws them before it books the count.
 
 use std::iter::successors;
 use std::ops::Bound;
@@ -29,12 +29,13 @@ pub struct PlannedCount {
 }
 
 impl PlannedCount {
-    /// An item is counted at its last tally on the sales floor, because sales happen there, and otherwise at its last tally. An
-    /// uncounted row is counted at the opening, so that goods which have arrived since then stay.
+    /// Sums an item's tallies and dates the count: at the last tally on the sales floor, because sales happen there, otherwise at the last
+    /// tally. An uncounted row is dated at the stocktake's opening, so that goods which have arrived since then are kept.
     pub fn of(stocktake: &Stocktake, item: &ItemId, rules: Rules) -> Self {
         Self::of_tallies(stocktake, item, &Vec::from_iter(stocktake.tallies_of(item)), rules)
     }
 
+    /// Like [`Self::of`], for a caller that has already collected the item's `tallies`.
     fn of_tallies(stocktake: &Stocktake, item: &ItemId, tallies: &[Tally], rules: Rules) -> Self {
         let is_on_floor = |tally: &Tally| {
             tally.place.as_ref().is_some_and(|place| {
@@ -44,7 +45,7 @@ impl PlannedCount {
         };
         let decisive = tallies.iter().max_by_key(|tally| (is_on_floor(tally), tally.occurred));
         let occurred = decisive.map_or(stocktake.header.opened, |tally| tally.occurred);
-        // The count that late tallies correct would supersede one that occurs before it.
+        // Late tallies correct an earlier count, which would supersede a count dated before it.
         let earliest = stocktake.late().get(item).and_then(|late| late.earlier_count);
         Self {
             tallied: decisive.map(|_| tallies.iter().map(|tally| tally.qty).sum()),
@@ -52,7 +53,8 @@ impl PlannedCount {
         }
     }
 
-    /// The counted units, given the row's net change after the count. An uncounted row must have had what has left it since.
+    /// The quantity to book, given the row's net change after the count. A row without tallies counts as 0, unless goods have left since:
+    /// if the change is -3, it must have had 3.
     pub fn counted(self, changed_after: i64) -> u64 {
         self.tallied.unwrap_or_else(|| changed_after.min(0).unsigned_abs())
     }
@@ -65,7 +67,7 @@ pub struct LineQuery {
     count: CountQuery,
     /// The run whose agreement has the row's latest count, if one does.
     agreed_with: Option<RunId>,
-    /// Like `count`, without the row's agreements. `None` if every later count supersedes this line.
+    /// Like `count`, but ignoring the row's agreements. `None` if repetitions supersede this line like any other count.
     booked: Option<CountQuery>,
     /// The look-ups at the first tally and at the last, if their times differ.
     span: Option<Box<[CountQuery; 2]>>,
@@ -87,7 +89,7 @@ impl LineQuery {
         &self.line.item
     }
 
-    /// Whether posting has dealt with the item.
+    /// Whether posting has processed the item: it has a result, or waits for a supervisor.
     #[must_use]
     pub const fn is_posted(&self) -> bool {
         self.line.result.is_some() || self.line.held
@@ -101,10 +103,7 @@ impl LineQuery {
         self.count.run(read)
     }
 
-    /// The row's latest count, if only repetitions of the books supersede this line's.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// If this line is superseded only by repetitions, returns the latest of them, which the leader must withdraw first.
     pub fn repetition<E>(
         &self,
         mut read: impl FnMut(Seq) -> Result<Record, E>,
@@ -117,16 +116,13 @@ impl LineQuery {
         Ok(booked.latest_repetition(&mut read)?.map(|seq| agreed.unwrap_or(Repetition::Booked(seq))))
     }
 
-    /// The line of a query whose ledger records are gone.
+    /// The line to show if the ledger records that it needs have been trimmed. Without a result, it is marked as failed.
     #[must_use]
     pub fn out_of_reach(&self) -> StocktakeLine {
         StocktakeLine { result: self.line.result.or(Some(CountResult::Failed)), ..self.line.clone() }
     }
 
-    /// Completes the line. `read` returns the ledger record with a given sequence number.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// Completes the line with its expected quantity and variance, or marks it as superseded or failed. `read` reads the ledger.
     pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<StocktakeLine, E> {
         let mut line = self.line.clone();
         if let Some([first, last]) = self.span.as_deref() {
@@ -156,13 +152,11 @@ impl Inventory {
         self.stocktakes.get(id).map(|stocktake| stocktake.header.clone())
     }
 
-    /// The value for a conditional posting, from model version 9 on. It changes with the stocktake's tallies and its progress.
+    /// The version for a conditional posting, from model version 9 on. It changes with the stocktake's tallies and progress.
     #[must_use]
     pub fn stocktake_version(&self, id: StocktakeId) -> Option<u64> {
-        self.stocktakes
-            .get(id)
-            .filter(|_| self.rules().transfer_and_stocktake_versions)
-            .map(Stocktake::version)
+        let stocktake = self.stocktakes.get(id)?;
+        self.rules().transfer_and_stocktake_versions.then(|| stocktake.version())
     }
 
     /// The category that a stocktake covers, if that is its scope.
@@ -171,7 +165,7 @@ impl Inventory {
         self.stocktakes.get(id)?.category.as_ref()
     }
 
-    /// Whether pages hide the book figures from those who count in a stocktake.
+    /// Whether the stocktake is blind: the counters are not shown the expected quantities.
     #[must_use]
     pub fn is_stocktake_blind(&self, id: StocktakeId) -> bool {
         self.stocktakes.get(id).is_some_and(|stocktake| stocktake.is_blind)
@@ -247,7 +241,8 @@ impl Inventory {
         Some(self.line_query(stocktake, item))
     }
 
-    /// Up to `limit` lines that follow `after`. They are either all tallied or all uncounted, and there can be none before the end.
+    /// Up to `limit` lines after the cursor. Tallied items come first, then uncounted rows, and one call returns only one kind. The result
+    /// can be empty before the end, so continue until `resume` is `None`.
     #[must_use]
     pub fn scan_stocktake(&self, id: StocktakeId, after: &LineCursor, limit: usize) -> LineScan {
         let mut scan = LineScan { lines: Vec::new(), resume: None };
@@ -296,7 +291,8 @@ impl Inventory {
             .all(|row| is_posted[row.item as usize] || !self.is_uncounted(stocktake, row))
     }
 
-    /// Nobody was asked to count a row that is newer than the stocktake, or one that is retired and empty.
+    /// Whether the stocktake should have counted `row` but has no tally for it. Rows that were created after it opened, and rows that are
+    /// retired and empty, are exempt.
     fn is_uncounted(&self, stocktake: &Stocktake, row: &Row) -> bool {
         let (header, item) = (&stocktake.header, self.items.text(row.item));
         !header.lines_removed
@@ -312,10 +308,11 @@ impl Inventory {
         self.store_rows_after(&stocktake.header.store, after).map(|(_, ix)| self.rows.get(ix))
     }
 
+    /// Builds an item's line from the state, with the ledger look-ups that [`LineQuery::run`] needs to complete it.
     fn line_query(&self, stocktake: &Stocktake, item: &ItemId) -> LineQuery {
         let mut tallies: Vec<Tally> = stocktake.tallies_of(item).collect();
-        let (store, planned) =
-            (&stocktake.header.store, PlannedCount::of_tallies(stocktake, item, &tallies, self.rules()));
+        let store = &stocktake.header.store;
+        let planned = PlannedCount::of_tallies(stocktake, item, &tallies, self.rules());
         let query = |moment: Moment| self.row_query(store, item, Some(moment.at), moment.seq);
         tallies.sort_by_key(|tally| tally.occurred);
         let ends = tallies.first().zip(tallies.last()).map(|(first, last)| [first.occurred, last.occurred]);

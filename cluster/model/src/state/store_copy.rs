@@ -13,8 +13,8 @@ impl Inventory {
         self.stores.find(store.as_str()).map_or(0, |store| self.rows.of_store(store).len())
     }
 
-    /// The items whose rows have moved or been removed after the record `since`, among `limit` of the store's rows from the position
-    /// `from` on. Each comes with whether orders are committed on it. Also returns the position at which to continue, if any.
+    /// Examines `limit` of the store's rows from position `from`, and returns the items of those that changed after record `since`, each
+    /// with whether the row has committed units. Also returns the position at which to continue, if any.
     #[must_use]
     pub fn rows_changed_since(
         &self,
@@ -46,7 +46,7 @@ impl Inventory {
         (hold.kind == HoldKind::Block && self.reserves_in(store, hold)).then(|| self.hold_view(hold))
     }
 
-    /// Whether a hold is a block, or is no longer in memory and may have been one.
+    /// Whether a hold is a block, or may have been one because it is no longer in memory.
     #[must_use]
     pub fn may_be_block(&self, id: HoldId) -> bool {
         self.holds.find(id).is_none_or(|ix| self.holds.get(ix).kind == HoldKind::Block)
@@ -61,8 +61,8 @@ impl Inventory {
         (is_in_transit && view.to == *store).then_some((transfer.made_seq, view))
     }
 
-    /// The last movement and the units on hand of each row that a store has had, among `limit` of them from the position `from` on.
-    /// The rows of an item's aliases are listed with the item. Also returns the position at which to continue, if any.
+    /// For each item that a store has ever stocked, the last movement and on-hand quantity of its row and its aliases' rows. Reports walk
+    /// the ledger back from these. Examines `limit` rows from position `from`.
     #[must_use]
     pub fn row_heads(
         &self,
@@ -76,7 +76,7 @@ impl Inventory {
             let slots = Vec::from_iter(ids.iter().filter_map(|id| self.row_slot(store, id)));
             let heads =
                 slots.iter().map(|&ix| (crate::Seq(self.rows.get(ix).last_seq), self.rows.get(ix).on_hand()));
-            // The item's oldest slot keeps its position through a merge.
+            // List each item once, at its oldest slot, whose position a merge does not change.
             (slots.iter().min() == Some(&slot))
                 .then(|| (position as u64 + 1, (ids[0].clone(), heads.collect())))
         };
@@ -107,7 +107,7 @@ impl Inventory {
         hold.reserved_lines().any(|(row, _)| self.stores.text(self.rows.get(row).store) == store)
     }
 
-    /// The number of the catalog's changes from model version 8 on.
+    /// A counter of the catalog's changes, from model version 8 on.
     #[must_use]
     pub fn catalog_revision(&self) -> u64 {
         self.catalog.revisions.latest()

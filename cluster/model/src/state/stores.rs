@@ -8,7 +8,7 @@ use crate::{
 };
 
 impl Inventory {
-    /// A store, whether or not anything is known of it.
+    /// A store's id and liveness. The liveness is `None` if the store sends no heartbeats or is unknown.
     #[must_use]
     pub fn store(&self, store: &StoreId) -> StoreView {
         let liveness = self.monitors.get(store).map(|monitor| monitor.liveness.clone());
@@ -54,7 +54,7 @@ impl Inventory {
         self.store_spellings.of(store).iter().find(|other| self.is_known_store(other))
     }
 
-    /// The number of a store, which gets one if it is new.
+    /// Returns the interned number of a store. A new store is also added to the index of look-alike spellings.
     pub(crate) fn intern_store(&mut self, store: &StoreId) -> u32 {
         self.stores.find(store.as_str()).unwrap_or_else(|| {
             self.store_spellings.insert(store);
@@ -94,14 +94,15 @@ impl Inventory {
         self.monitors.get(store)?.tagged.warning.as_ref()
     }
 
-    /// What a store's agent reports about its till, and what follows from that.
+    /// What a store's agent reports about its till, and whether the store is ready to cut over. That needs matching stock in shadow mode
+    /// for `ready_after_ms`, and no silence, warning, second agent or dead letter.
     #[must_use]
     pub fn till_state(&self, store: &StoreId) -> TillState<'_> {
         let Some(monitor) = self.monitors.get(store) else { return TillState::default() };
         let (tagged, liveness) = (&monitor.tagged, &monitor.liveness);
         let report = tagged.agent_report.as_deref();
         let agrees_since =
-            tagged.agrees_since.filter(|_| report.is_some_and(|it| it.compared_rows.is_some()));
+            tagged.agrees_since.filter(|_| report.is_some_and(|report| report.compared_rows.is_some()));
         let has_proved_itself = report.zip(agrees_since).is_some_and(|(report, since)| {
             report.mode == Some(WriteBackMode::Shadow)
                 && since.0.saturating_add_unsigned(report.ready_after_ms) <= liveness.heard_at.0
@@ -125,8 +126,8 @@ impl Inventory {
         self.monitors.is_silent(store)
     }
 
-    /// Refuses a command that would create a store by mistake. The refusal names the row of `item`. A store event passes none, so that
-    /// its sender can tell an unknown store from an unknown item in a binary reply.
+    /// Refuses an unknown store if its id looks like a typo of an existing one, or if stores must be registered. The refusal names the row
+    /// of `item`. A store event passes no item, so that a binary response distinguishes an unknown store from an unknown item.
     #[inline]
     pub(crate) fn check_store(&self, store: &StoreId, item: Option<&ItemId>) -> Result<(), Refusal> {
         if self.is_known_store(store) {

@@ -53,11 +53,11 @@ impl Inventory {
             as u64
     }
 
-    /// The kinds of records for late reports that have filled 99 % of their limit within the event window, each with the age of its
-    /// oldest record in milliseconds. New records displace the oldest of their kind.
+    /// The classes of records for late reports that are forgotten early, because they are at 99 % of their limit and new records displace
+    /// old ones. Each comes with the age of its oldest record in milliseconds, which is its effective window.
     #[must_use]
     pub fn shortened_windows(&self) -> Vec<(&'static str, u64)> {
-        // One large import fills the class of changes, and no late report depends on it.
+        // One large import fills the class of run changes, and no late report depends on it.
         let classes = Class::ALL.into_iter().filter(|class| !matches!(class, Class::RunChanges));
         let oldest_if_full = |class: Class| {
             if self.is_limited_per_store(class) {
@@ -71,6 +71,7 @@ impl Inventory {
             .collect()
     }
 
+    /// Whether each store has its own limit on records of `class`, so that a busy store cannot displace another's.
     pub(crate) const fn is_limited_per_store(&self, class: Class) -> bool {
         class.is_per_store() && self.rules().recent_limits_per_store
     }
@@ -102,13 +103,13 @@ impl Inventory {
         Class::ALL.into_iter().map(bytes).sum()
     }
 
-    /// The first and the last movement of a run.
+    /// The sequence numbers of the first and the last movement of a run (an import or a posted stocktake).
     #[must_use]
     pub fn run_records(&self, run: RunId) -> Option<(Seq, Seq)> {
         self.recent.runs().get(run).copied()
     }
 
-    /// The number of lines in the store events that wait for the document which they name.
+    /// The number of lines in pending matches: store events that arrived before the order, transfer or block that they name.
     #[must_use]
     pub fn pending_match_lines(&self) -> u64 {
         self.recent.weight(Class::Pending)

@@ -10,11 +10,12 @@ use crate::tables::list_index::{Classes, Facet, ListIndex, Listing, merge};
 use crate::tables::{Hold, HoldSlot, RowSlot};
 use crate::{ClusterTime, HoldKind, HoldStatus, HoldView, Inventory, ItemId, Owner, Scan, StoreId};
 
-/// How many facets of changed holds one call indexes, which takes about two milliseconds.
+/// The number of index updates after which one call stops catching up with changed holds. They take about two milliseconds.
 const MAX_INDEXED_FACETS: usize = 8192;
 
 const KINDS: [HoldKind; 3] = [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block];
 
+/// The bit in the list index for holds with this status and kind.
 const fn class(status: HoldStatus, kind: HoldKind) -> Classes {
     1 << (status as usize * KINDS.len() + kind as usize)
 }
@@ -42,11 +43,13 @@ impl HoldFilter<'_> {
         self.status.is_none_or(|status| status == HoldStatus::Held)
     }
 
+    /// The index classes that the filter's status and kind select. Written-off blocks are included only if `kind` asks for blocks.
     fn classes(&self) -> Classes {
         let status = self.status.unwrap_or(HoldStatus::Held);
         let is_written_off = |kind| kind == HoldKind::Block && status == HoldStatus::Confirmed;
-        let kinds =
-            KINDS.into_iter().filter(|&kind| self.kind.map_or(!is_written_off(kind), |it| it == kind));
+        let kinds = KINDS
+            .into_iter()
+            .filter(|&kind| self.kind.map_or(!is_written_off(kind), |wanted| wanted == kind));
         kinds.map(|kind| class(status, kind)).sum()
     }
 }
@@ -102,7 +105,7 @@ impl Inventory {
         (items.len() as u64, resume)
     }
 
-    /// The slots of the open blocks and orders' holds that reserve units of a row, in the order of the list.
+    /// The open blocks and order holds that reserve units of `row`, in list order. Carts are indexed lazily and not included.
     pub(crate) fn indexed_holds_on(&self, row: RowSlot) -> impl Iterator<Item = HoldSlot> {
         let (open, on_row) = (HoldFilter::default().classes(), vec![self.row_facet(row).only()]);
         let slots =
@@ -110,6 +113,7 @@ impl Inventory {
         slots.filter(move |&ix| self.holds.get(ix).reserved_on(row) > 0)
     }
 
+    /// Scans for matching holds and maps each with `view`. Candidates come from the index if it is usable, else from the table.
     fn scan_holds_as<T>(
         &self,
         filter: &HoldFilter<'_>,
@@ -118,8 +122,10 @@ impl Inventory {
         view: impl Fn(&Hold) -> T,
     ) -> Scan<T, HoldCursor> {
         let HoldCursor { at, made_seq } = after.unwrap_or_default();
-        let (at, classes) = (ClusterTime(at), filter.classes());
-        let (start, lazy) = (HoldSortKey { at, made_seq, ix: HoldSlot::MAX }, self.lazy_lists_for(filter));
+        let at = ClusterTime(at);
+        let classes = filter.classes();
+        let start = HoldSortKey { at, made_seq, ix: HoldSlot::MAX };
+        let lazy = self.lazy_lists_for(filter);
         let split = |key: HoldSortKey| ((key.at, key.made_seq), key.ix);
         let candidates: Box<dyn Iterator<Item = (HoldListKey, HoldSlot)>> = match &lazy {
             Some(lazy) => {
@@ -143,7 +149,8 @@ impl Inventory {
         })
     }
 
-    /// The number of matching holds, if they are exactly those of one facet. Owners can share theirs, which is a hash.
+    /// Counts the matching holds from the index alone, or returns `None` if a scan is needed. The filter must map to exactly one facet. An
+    /// owner's facet is a hash that can collide, and the holds of transfer requests are indexed like carts.
     fn indexed_total(&self, filter: &HoldFilter<'_>) -> Option<usize> {
         let may_have_carts = filter.is_open() && filter.kind.is_none_or(|kind| kind == HoldKind::Reservation);
         if may_have_carts && self.transfers.has_open_requests() {
@@ -158,8 +165,8 @@ impl Inventory {
         Some(self.lazy_lists_for(filter)?.count(classes, facet) + self.holds.lists.count(classes, facet))
     }
 
-    /// The lazily updated lists, as current as `filter` needs them. With `None` the caller walks the table: either every open hold
-    /// matches, or more holds have changed than one call indexes. A list therefore advances however fast holds change.
+    /// Brings the lazily updated index up to date for `filter` and locks it. Returns `None` if the caller should walk the table instead:
+    /// every open hold matches, or the backlog of changes is too large for one call. Listing thus progresses under load.
     fn lazy_lists_for(
         &self,
         filter: &HoldFilter<'_>,
@@ -187,6 +194,7 @@ impl Inventory {
         Some(lists)
     }
 
+    /// The sort key, classes and facets under which the list index stores a hold.
     pub(crate) fn hold_listing(&self, hold: &Hold) -> Listing<HoldListKey> {
         Listing::new(
             hold.list_key(),

@@ -68,8 +68,8 @@ impl Inventory {
         scan(self.store_rows_after(store, after), limit, |ix| select(self.items.text(self.rows.get(ix).item)))
     }
 
-    /// Up to `limit` items that have no catalog entry, a row in one of `stores` and `text` in their id. They are in the order in
-    /// which they got their first row, and their cursors start at 1.
+    /// Up to `limit` items that have a row in one of `stores` and `text` in their id, but no catalog entry. They are ordered by when they
+    /// got their first row, and their cursors start at 1.
     #[must_use]
     pub fn scan_uncataloged(
         &self,

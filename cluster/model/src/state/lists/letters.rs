@@ -50,21 +50,22 @@ pub struct LetterGroupView {
 }
 
 impl Inventory {
-    /// What a dead letter is about.
+    /// The kind, cause and subject of a dead letter.
     #[must_use]
     pub fn dead_letter_summary(&self, id: DeadLetterId) -> Option<LetterSummary> {
         self.letters.find(id.uuid()).map(|ix| self.letters.get(ix).summary())
     }
 
-    /// The `limit` largest matching groups, and whether those are all. One call examines a bounded number of groups, or of one store's
-    /// letters.
+    /// Groups the dead letters by kind, cause and item or barcode. Returns the `limit` largest matching groups, and whether that result is
+    /// complete. It may not be, because one call examines a bounded number of groups and letters.
     #[must_use]
     pub fn dead_letter_groups(
         &self,
         query: &LetterGroupQuery<'_>,
         limit: usize,
     ) -> (Vec<LetterGroupView>, bool) {
-        let (mut of_store, mut is_complete) = (LetterGroups::default(), true);
+        let mut of_store = LetterGroups::default();
+        let mut is_complete = true;
         if let Some(store) = query.store {
             let mut letters = self.letters.after(Some(store), 0);
             for letter in letters.by_ref().take(MAX_EXAMINED) {
@@ -91,14 +92,12 @@ impl Inventory {
         let mut groups = Vec::from_iter(merged.into_values());
         is_complete &= candidates.next().is_none() && groups.len() <= limit;
         groups.sort_by_cached_key(|(_, parts)| Reverse(count(parts)));
-        let views = groups.into_iter().take(limit);
-        (
-            views.map(|(key, parts)| self.letter_group_view(key, &parts, query.letters.max(1))).collect(),
-            is_complete,
-        )
+        let largest = groups.into_iter().take(limit);
+        let views = largest.map(|(key, parts)| self.letter_group_view(key, &parts, query.letters.max(1)));
+        (views.collect(), is_complete)
     }
 
-    /// Puts all labels of an item into one group, whatever their weight or price. Some tills send a label as the item's id.
+    /// Strips the weight or price from a scale label in `key`, so that an item's labels form one group. The label may be in `item`.
     fn without_label_contents(&self, key: GroupKey) -> GroupKey {
         let scanned = key.code.clone().or_else(|| Code::new(key.item.as_ref()?.as_str()).ok());
         match scanned.and_then(|scanned| scanned.without_contents(self.scale_labels())) {
@@ -107,6 +106,7 @@ impl Inventory {
         }
     }
 
+    /// Combines the index groups `parts` into one view, which shows the oldest `letters` letters and the newest one.
     fn letter_group_view(&self, key: GroupKey, parts: &[&Members], letters: usize) -> LetterGroupView {
         let stores = match parts {
             [only] => only.stores.len(),
@@ -128,6 +128,7 @@ impl Inventory {
     }
 }
 
+/// The number of letters in all `parts` of a group.
 fn count(parts: &[&Members]) -> usize {
     parts.iter().map(|part| part.numbers.len()).sum()
 }

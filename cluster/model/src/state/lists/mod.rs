@@ -1,7 +1,7 @@
-//! Filtered lists of rows, holds, orders, transfers and dead letters. Each file says how its records are indexed, and how a query reads the index.
+//! Filtered lists of rows, holds, orders, transfers and dead letters, read from the inverted index in `tables::list_index`.
 //!
-//! The index only narrows the candidates, and a list tests each against the whole query. A reader blocks `apply`, so one call does a
-//! bounded amount of work and says where to resume. The node calls again until its page is full.
+//! The index has a posting list for each *class* (such as a status) and *facet* (such as a store). It only narrows the candidates, and each
+//! is then tested against the whole query. A reader blocks `apply`, so one call does bounded work and says where to resume.
 
 mod holds;
 mod items;
@@ -69,7 +69,7 @@ impl ListStart {
     }
 }
 
-/// Examines `records` until `limit` have matched.
+/// Collects the results of `matching` until there are `limit` of them or the work budget of one call is spent.
 fn scan<T, C: Copy, S>(
     records: impl Iterator<Item = (C, S)>,
     limit: usize,
@@ -78,7 +78,7 @@ fn scan<T, C: Copy, S>(
     scan_by_lines(records, limit, |ix| (1, matching(ix)))
 }
 
-/// Like [`scan`], for records that count as their number of lines, which `matching` returns first.
+/// Like [`scan`], but `matching` also returns the cost of each record, in lines, which is charged to the work budget.
 fn scan_by_lines<T, C: Copy, S>(
     records: impl Iterator<Item = (C, S)>,
     limit: usize,
@@ -108,6 +108,7 @@ fn is_same_id(one: &str, other: &str, ignores_case: bool) -> bool {
     one == other || (ignores_case && one.to_lowercase() == other.to_lowercase())
 }
 
+/// The index condition for records dated before `time`. Periods are coarse, so it also selects some later ones.
 fn dated_before(time: UtcMillis) -> Condition {
     vec![Facet::Period(i32::MIN)..=Facet::period(time)]
 }
@@ -118,7 +119,7 @@ impl Inventory {
         Facet::Row { item: row.item, store: row.store, group: 0 }
     }
 
-    /// The facets of a hold's owner and lines.
+    /// The index facets of a hold: its owner, and the store and row of each line. With `only_reserved`, ended lines are left out.
     fn hold_facets(&self, hold: &Hold, only_reserved: bool) -> impl Iterator<Item = Facet> {
         let lines = hold.lines.iter().filter(move |line| !only_reserved || line.reserved > 0);
         let facets =
@@ -126,12 +127,12 @@ impl Inventory {
         facets.chain(hold.owner.as_ref().map(Facet::owner))
     }
 
-    /// The condition that a record has one of the `facets` of one of `stores`.
+    /// The index condition for records in any of `stores`. `facets` maps an interned store to the range of facets to read.
     fn in_stores(&self, stores: &[StoreId], facets: impl Fn(u32) -> RangeInclusive<Facet>) -> Condition {
         stores.iter().filter_map(|store| self.stores.find(store.as_str()).map(&facets)).collect()
     }
 
-    /// The condition that a record is on a row that `row_test` accepts, unless it accepts all.
+    /// The index condition for records on a row of `item` in one of `stores`, or `None` if neither filter is set.
     fn on_rows(&self, stores: Option<&[StoreId]>, item: Option<&ItemId>) -> Option<Condition> {
         Some(match (stores, item.map(|item| self.items.find(item.as_str()))) {
             (None, None) => return None,
@@ -144,7 +145,7 @@ impl Inventory {
         })
     }
 
-    /// A test of whether a hold has a line on a row that `row_test` accepts.
+    /// Returns a predicate: whether a hold has a line for `item` in one of `stores`. With `only_reserved`, it must reserve stock.
     fn line_test(
         &self,
         stores: Option<&[StoreId]>,
@@ -152,7 +153,7 @@ impl Inventory {
         only_reserved: bool,
     ) -> impl Fn(&Hold) -> bool + use<'_> {
         let is_wanted = self.row_test(stores, item);
-        // An emptied cart has no open line, and is listed only where no line is asked for.
+        // An emptied cart has no open line, so it is listed only if there is no filter on lines.
         let is_unfiltered = stores.is_none() && item.is_none();
         move |hold| {
             is_unfiltered
@@ -160,7 +161,7 @@ impl Inventory {
         }
     }
 
-    /// A test of whether a row slot belongs to one of `stores` and to `item`.
+    /// Returns a predicate: whether a row belongs to one of `stores` and to `item`. A filter that is `None` accepts every row.
     fn row_test(
         &self,
         stores: Option<&[StoreId]>,

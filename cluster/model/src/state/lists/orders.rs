@@ -17,7 +17,7 @@ pub(super) const MOVABLE: Classes = 4;
 const REFUND_HELD: Classes = 1 << 15;
 const PAYMENT_DUE: Classes = 1 << 16;
 
-/// Each order is in one of these classes, besides any of those above.
+/// The index bit for orders with this status that are open or ended. Each order has exactly one, plus any of the flags above.
 const fn class(status: OrderStatus, is_open: bool) -> Classes {
     8 << (2 * status as usize + is_open as usize)
 }
@@ -48,6 +48,7 @@ pub enum OrderSelection {
 }
 
 impl OrderSelection {
+    /// The index classes that contain every selected order. They may contain others, which `order_test` rejects.
     fn classes(self) -> Classes {
         match self {
             Self::All => OrderStatus::all().map(|status| Self::Status(status).classes()).sum(),
@@ -122,8 +123,8 @@ impl Inventory {
         self.scan_orders_with(query, after, limit, &mut RerouteSearches::default())
     }
 
-    /// Like [`Self::scan_orders`], with the `searches` of earlier calls for the same page. One search of a large group fills a call,
-    /// so an order can take several calls, which must get the same `searches`.
+    /// Like [`Self::scan_orders`], but caches the searches for reroute targets in `searches`. Deciding one order can exceed the work budget
+    /// of a call. The scan then resumes at that order, so all calls for one page must pass the same `searches`.
     #[must_use]
     pub fn scan_orders_reusing(
         &self,
@@ -140,6 +141,7 @@ impl Inventory {
         scan
     }
 
+    /// Tests the index's candidates against `query`. The work budget is charged for hold lines, returned views and reroute searches.
     fn scan_orders_with(
         &self,
         query: &OrderQuery<'_>,
@@ -184,6 +186,7 @@ impl Inventory {
         slots.into_iter().map(|(cursor, ix)| (cursor, self.orders.get(ix).id)).collect()
     }
 
+    /// The posting lists that together contain every order that matches `query`, and possibly others.
     fn order_candidates(&self, query: &OrderQuery<'_>) -> Vec<&Postings<u64, OrderSlot>> {
         let classes = match query.ready_before {
             _ if query.payment_due => PAYMENT_DUE,
@@ -197,7 +200,7 @@ impl Inventory {
         ];
         let mut conditions = Vec::from_iter(conditions.into_iter().flatten());
         if query.selection == OrderSelection::Reroutable {
-            // One store's orders can be fewer than the chain's oversold rows.
+            // Narrow by oversold rows only if there are fewer of those than candidate orders.
             let orders = self.orders.lists.candidates(classes, &conditions).into_iter().map(Postings::len);
             conditions.extend(self.on_oversold_rows(orders.sum()));
         }
@@ -213,6 +216,7 @@ impl Inventory {
         merge(self.orders.lists.candidates(selection.classes(), &[]), after)
     }
 
+    /// The sort key, classes and facets under which the list index stores an order. Row facets include its rerouting group.
     pub(crate) fn order_listing(&self, order: &Order, hold: &Hold) -> Listing<u64> {
         let only_if = |is_member: bool, class: Classes| if is_member { class } else { 0 };
         let classes = class(order.status, order.ended_at.is_none())
@@ -222,8 +226,8 @@ impl Inventory {
             | only_if(!order.progress().ready.is_empty(), READY)
             | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
-        let group =
-            order.progress().rerouting.as_ref().and_then(|it| self.rerouting_groups.find(it.group.as_str()));
+        let rerouting = order.progress().rerouting.as_ref();
+        let group = rerouting.and_then(|rerouting| self.rerouting_groups.find(rerouting.group.as_str()));
         let group = group.and_then(|number| u16::try_from(number + 1).ok()).unwrap_or(0);
         let facets = self.hold_facets(hold, false).map(|facet| match facet {
             Facet::Row { item, store, .. } => Facet::Row { item, store, group },
@@ -232,7 +236,7 @@ impl Inventory {
         Listing::new(order.made_seq, classes, facets.chain([created]))
     }
 
-    /// A test of whether an order and its hold match `query`.
+    /// Returns a predicate: whether an order and its hold match `query`.
     pub(in crate::state) fn order_test(
         &self,
         query: &OrderQuery<'_>,
@@ -263,7 +267,7 @@ impl Inventory {
             query.reference.is_none_or(|reference| order.reference.as_ref() == Some(reference))
                 && query.owner.is_none_or(|owner| is_owned_by(hold, owner, query.ignores_case))
                 && query.payment.is_none_or(|wanted| {
-                    let mut ids = order.payments.iter().map(|it| it.payment.id.as_str());
+                    let mut ids = order.payments.iter().map(|known| known.payment.id.as_str());
                     ids.any(|id| is_same_id(id, wanted.as_str(), query.ignores_case))
                 })
                 && query.created_before.is_none_or(|before| order.created_at() < Some(before))

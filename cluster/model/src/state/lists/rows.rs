@@ -27,8 +27,8 @@ pub struct RowFilter<'a> {
 }
 
 impl Inventory {
-    /// Up to `limit` stores that have rows or a record and whose ids sort after `after`, in that order, each with its number of rows. With `only`,
-    /// no other store is listed. Also returns whether more follow.
+    /// Lists up to `limit` stores after `after` in id order, each with its number of rows, and returns whether more follow. A store is
+    /// listed if it has rows or a record, and is in `only` if that is given.
     #[must_use]
     pub fn stocked_stores(
         &self,
@@ -129,7 +129,7 @@ impl Inventory {
         rows[start..].iter().map(move |&ix| (number(ix), ix))
     }
 
-    /// Like `store_rows_after` for the oversold rows, unless there are too many to sort in one call.
+    /// Like `store_rows_after`, for oversold rows only. Returns `None` if the store is unknown or has too many to sort in one call.
     fn oversold_rows_after(&self, store: &StoreId, after: Option<u64>) -> Option<Vec<(u64, RowSlot)>> {
         let facet = Facet::Store(self.stores.find(store.as_str())?);
         (self.oversold.count(OVERSOLD, facet) <= MAX_EXAMINED).then(|| {
@@ -141,35 +141,35 @@ impl Inventory {
         })
     }
 
-    /// The condition that a movable order is in a closed store, or on an oversold row whose item its group may have. Returns `None`
-    /// if there are more than `most` such stores and rows.
+    /// The index condition for orders that may need rerouting: those in a closed store, and those on an oversold row whose item another
+    /// store of their group may have. Returns `None` if there are more than `most` such stores and rows.
     pub(super) fn on_oversold_rows(&self, most: usize) -> Option<Condition> {
         let closed = self.store_records.closed();
-        (self.oversold.count(WITH_MOVABLE_ORDERS, Facet::All) + closed.len() <= most.min(MAX_MERGED)).then(
-            || {
-                let rows =
-                    merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0).flat_map(|(_, ix)| {
-                        self.movable_orders_on(ix).filter_map(move |(facet, orders)| match facet {
-                            Facet::Row { group: group @ 1.., .. } => {
-                                let group = self.rerouting_groups.text(u32::from(group) - 1);
-                                self.may_have_target(ix, group, orders).then_some(facet)
-                            }
-                            _ => Some(facet),
-                        })
-                    });
-                rows.chain(closed.iter().copied().map(Facet::Store)).map(Facet::only).collect()
-            },
-        )
+        let count = self.oversold.count(WITH_MOVABLE_ORDERS, Facet::All) + closed.len();
+        if count > most.min(MAX_MERGED) {
+            return None;
+        }
+        let rows = merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0).flat_map(|(_, ix)| {
+            self.movable_orders_on(ix).filter_map(move |(facet, orders)| match facet {
+                Facet::Row { group: group @ 1.., .. } => {
+                    let group = self.rerouting_groups.text(u32::from(group) - 1);
+                    self.may_have_target(ix, group, orders).then_some(facet)
+                }
+                _ => Some(facet),
+            })
+        });
+        Some(rows.chain(closed.iter().copied().map(Facet::Store)).map(Facet::only).collect())
     }
 
-    /// The number of movable orders on a row, for each of their groups.
+    /// For each rerouting group with movable orders on the row, its index facet and the number of those orders.
     fn movable_orders_on(&self, ix: RowSlot) -> impl Iterator<Item = (Facet, usize)> {
         let row = self.rows.get(ix);
         let lists = self.orders.lists.lists(MOVABLE, Facet::rows(row.item, row.store, row.store));
         lists.map(|(&facet, orders)| (facet, orders.len()))
     }
 
-    /// The sort key is the slot plus one, because a list starts after 0. A rollback may have removed the slot.
+    /// The row's entry in the index of oversold rows, or `None` if it is not oversold or a rollback has removed its slot. The sort key is
+    /// the slot plus one, because a list starts after 0.
     pub(crate) fn oversold_listing(&self, ix: RowSlot) -> Option<Listing<u64>> {
         let row = (u64::from(ix) < self.rows.slot_count()).then(|| self.rows.get(ix))?;
         row.is_oversold(self.extras.get(ix).preordered).then(|| {

@@ -15,7 +15,7 @@ const fn class(status: TransferStatus) -> Classes {
 }
 
 const OPEN_REQUEST: Classes = 1 << 3;
-/// No list has these, because nothing was ever shipped.
+/// Requests that ended before anything was shipped. No list shows them.
 const CANCELLED_REQUEST: Classes = 1 << 4;
 
 const fn class_of(transfer: &Transfer) -> Classes {
@@ -95,59 +95,52 @@ impl Inventory {
         start.read(lists, limit).into_iter().map(|(cursor, ix)| (cursor, self.transfers.get(ix).id)).collect()
     }
 
-    /// A test of whether a transfer matches `filter`.
+    /// Returns a predicate: whether a transfer matches `filter`.
     pub(in crate::state) fn transfer_test(&self, filter: &TransferFilter<'_>) -> impl Fn(&Transfer) -> bool {
         let is_wanted = self.row_test(filter.stores, None);
         let has_item = self.row_test(None, filter.item);
         let store_of = move |row: RowSlot| self.stores.text(self.rows.get(row).store);
         move |transfer| {
+            let references = filter.possible_reference.zip(transfer.tagged.reference.as_ref());
+            let is_expected_before = |before: UtcMillis| transfer.expected_at().is_some_and(|at| at < before);
             filter.classes() & class_of(transfer) != 0
                 && (is_wanted(transfer.from) || is_wanted(transfer.to))
                 && has_item(transfer.to)
                 && filter.from_supplier.is_none_or(|wanted| wanted == transfer.is_delivery())
                 && filter.from.is_none_or(|from| !transfer.is_delivery() && store_of(transfer.from) == from)
-                && filter
-                    .possible_reference
-                    .zip(transfer.tagged.reference.as_ref())
-                    .is_none_or(|(wanted, kept)| wanted == kept)
+                && references.is_none_or(|(wanted, kept)| wanted == kept)
                 && filter.to.is_none_or(|to| store_of(transfer.to) == to)
-                && filter
-                    .expected_before
-                    .is_none_or(|before| transfer.expected_at().is_some_and(|at| at < before))
+                && filter.expected_before.is_none_or(is_expected_before)
         }
     }
 
-    /// Whether a hold reserves the units of an open request.
+    /// Whether a hold reserves the units of an open transfer request, which is a transfer that has not been shipped yet.
     #[inline]
     #[must_use]
     pub fn is_request_hold(&self, hold: crate::HoldId) -> bool {
         let request = || self.transfers.find(hold.as_request()).map(|ix| self.transfers.get(ix));
         self.transfers.has_open_requests()
-            && request().is_some_and(|it| it.is_request() && it.ended_at.is_none())
+            && request().is_some_and(|transfer| transfer.is_request() && transfer.ended_at.is_none())
     }
 
     /// The slots of the open transfers and requests to or from a row, in creation order.
     pub(crate) fn open_transfers_on(&self, row: RowSlot) -> impl Iterator<Item = TransferSlot> {
-        let lists = self
-            .transfers
-            .lists
-            .candidates(class(TransferStatus::Shipped) | OPEN_REQUEST, &[vec![self.row_facet(row).only()]]);
+        let classes = class(TransferStatus::Shipped) | OPEN_REQUEST;
+        let lists = self.transfers.lists.candidates(classes, &[vec![self.row_facet(row).only()]]);
         let slots = merge(lists, 0).map(|(_, ix)| ix);
         slots.filter(move |&ix| [self.transfers.get(ix).from, self.transfers.get(ix).to].contains(&row))
     }
 
+    /// Translates `filter` into index conditions, which narrow the candidates for `transfer_test`.
     fn transfer_conditions(&self, filter: &TransferFilter<'_>) -> Vec<Condition> {
         let (from, to) = (filter.from.map(from_ref), filter.to.map(from_ref));
         let at_either_end = |stores| {
-            [
-                self.in_stores(stores, |it| Facet::Store(it).only()),
-                self.in_stores(stores, |it| Facet::Source(it).only()),
-            ]
-            .concat()
+            let to_stores = self.in_stores(stores, |store| Facet::Store(store).only());
+            [to_stores, self.in_stores(stores, |store| Facet::Source(store).only())].concat()
         };
         let conditions = [
-            to.map(|to| self.in_stores(to, |it| Facet::Store(it).only())),
-            from.map(|from| self.in_stores(from, |it| Facet::Source(it).only())),
+            to.map(|to| self.in_stores(to, |store| Facet::Store(store).only())),
+            from.map(|from| self.in_stores(from, |store| Facet::Source(store).only())),
             filter.stores.map(at_either_end),
             filter.item.and_then(|item| self.on_rows(to.or(filter.stores).or(from), Some(item))),
             filter
@@ -158,6 +151,7 @@ impl Inventory {
         conditions.into_iter().flatten().collect()
     }
 
+    /// The sort key, class and facets under which the list index stores a transfer.
     pub(crate) fn transfer_listing(&self, transfer: &Transfer) -> Listing<u64> {
         let Transfer { from, to, .. } = *transfer;
         // While a merge has reached only one end, the transfer shows the item of its destination.

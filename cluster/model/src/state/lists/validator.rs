@@ -1,4 +1,4 @@
-//! Tells whether a store's list is as it was, without reading it. The node validates its cached responses with this.
+//! Detects whether a store's list may have changed, without reading it. The node validates its cached responses with this.
 
 use std::collections::BTreeSet;
 
@@ -38,7 +38,8 @@ impl Dependency {
 }
 
 impl ListValidator {
-    /// Adds what the listed `orders` show besides their own fields: the units that wait, when those arrive, and the time that is left.
+    /// Adds the dependencies of the listed `orders`: the oversold rows that determine their backorders, and the transfers that determine
+    /// when those arrive. An order with a deadline shows its remaining time, so it makes the list uncacheable.
     pub fn add_orders<'a>(&mut self, orders: impl IntoIterator<Item = &'a OrderView>) {
         for order in orders {
             self.has_deadline |= order.hold.expires_at.is_some();
@@ -51,7 +52,7 @@ impl ListValidator {
         }
     }
 
-    /// The number of store ids that it holds.
+    /// The number of store ids in the validator, as a measure of its memory.
     #[must_use]
     pub fn store_count(&self) -> usize {
         self.orders.stores.len() + self.transfers.stores.len() + self.short_rows.stores.len()

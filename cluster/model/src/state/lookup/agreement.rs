@@ -1,6 +1,6 @@
-//! The leader's look-up for the book entries of a run, which finds those that agree with the records as of the run's time.
+//! The leader's look-up that finds the entries of an import that *agree*: their quantity equals the row's balance at the import's time.
 //!
-//! It is the look-up of a late count for many rows. Most rows have not moved since that time, and need no read of the ledger.
+//! It is a late-count look-up for many rows at once. Most rows have not moved since that time, and need no read of the ledger.
 
 use crate::tables::RowSlot;
 use crate::{
@@ -18,7 +18,7 @@ pub struct AgreementQuery {
 #[derive(Debug, Clone)]
 struct Candidate {
     slot: RowSlot,
-    /// The net change since the run's time with which the entry agrees.
+    /// The entry agrees if the row's net change since the import's time equals this.
     expected_change: i128,
     query: CountQuery,
 }
@@ -36,11 +36,8 @@ impl Inventory {
         let candidate = |(item, stated): (&ItemId, i128)| {
             let slot = self.find_row(store, item).filter(|&slot| self.can_agree(slot, item))?;
             let expected_change = i128::from(self.rows.get(slot).on_hand()) - stated;
-            Some(Candidate {
-                slot,
-                expected_change,
-                query: self.slot_query(Some(slot), Some(occurred_at), None),
-            })
+            let query = self.slot_query(Some(slot), Some(occurred_at), None);
+            Some(Candidate { slot, expected_change, query })
         };
         let read_at = self.clock.last_seq;
         AgreementQuery {
@@ -50,8 +47,8 @@ impl Inventory {
         }
     }
 
-    /// Whether a count of the item goes to its own row, and says nothing that readers of the ledger need. They take the first count
-    /// of a row that has never had stock for its opening stock.
+    /// Whether a matching count of this row may be recorded without a movement. Aliases, kits and untracked items are excluded. So is the
+    /// first count of a row that has never had stock, because readers of the ledger take it as the opening stock.
     fn can_agree(&self, slot: RowSlot, item: &ItemId) -> bool {
         let row = self.rows.get(slot);
         let is_blank = row.on_hand() == 0 && row.sold.get() == 0 && row.net_changes() == 0;
@@ -84,8 +81,8 @@ impl AgreementQuery {
         Ok(AgreedRows { slot_gaps: gaps.collect(), ..self.result.clone() })
     }
 
-    /// A record that was committed by the run's time, as late as a binary search finds one, or 0. All earlier records count as
-    /// committed by then too, whatever a clock has said.
+    /// Binary-searches the ledger for the last record that was committed by the import's time, or 0. Commit times need not be monotonic, so
+    /// all records before the result are treated as committed by then, whatever their timestamps.
     fn last_record_in_time<E>(&self, read: &mut impl FnMut(Seq) -> Result<Record, E>) -> Result<Seq, E> {
         let (mut low, mut high, mut found) = (self.ledger_start.0, self.result.read_at.0 + 1, Seq(0));
         while low < high {

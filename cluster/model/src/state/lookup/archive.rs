@@ -1,5 +1,6 @@
-//! Tells the leader which ids it must look up in the archive before it proposes a request, and gives the replica the records that
-//! it must write there.
+//! Tells the leader which ids to look up in the archive before it proposes a request, and gives the replica the records to write there.
+//!
+//! A *marker* is an entry in the store events' dedup table under a derived id. It records a fact such as "this movement was reversed".
 
 use crate::tables::recent::MAX_ORDERS_PER_REFERENCE;
 use crate::version::Rules;
@@ -14,7 +15,7 @@ use crate::{
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
 const DEDUP_ACCOUNTED_BYTES: u64 = 80;
 
-/// The least memory for ended orders whose payment is due, which is about 50,000 small ones. It decides eviction too.
+/// The minimum memory budget for ended orders whose payment is due: about 50,000 small ones. It also decides eviction.
 const MIN_UNPAID_ORDERS_BYTES: u64 = 64 << 20;
 
 impl Inventory {
@@ -59,14 +60,14 @@ impl Inventory {
                     && has_evictable()))
     }
 
-    /// Appends the ids that a look-up which covers the archive up to `covered` must search for on behalf of `request`. It omits
-    /// those that `apply` will find by itself, and those that cannot be archived. See also [`ArchivedRecord::refers_to`].
+    /// Appends to `ids` every id that the leader must look up in the archive for `request`, given a look-up that covers positions up to
+    /// `covered`. Omits ids that `apply` finds in memory or that were never archived. See also [`ArchivedRecord::refers_to`].
     pub fn ids_to_look_up(&self, request: &Request, covered: Seq, ids: &mut Vec<ArchiveId>) {
         if covered < self.archive.bounds().start {
             return;
         }
         let key = request.key.map(|key| ArchiveId::Key(key.id));
-        let shown = request.key.and_then(|key| match self.keys.find(key.id) {
+        let key_target = request.key.and_then(|key| match self.keys.find(key.id) {
             Some(record) => record.outcome.refers_to(),
             None => self.archive.find(ArchiveId::Key(key.id))?.refers_to(),
         });
@@ -75,7 +76,7 @@ impl Inventory {
         let own_event = request.command.voided_event().filter(|_| request.command.options().tagged.own_only);
         let sender = own_event.and_then(|event| self.sender_marker(event, request.actor.as_ref()));
         let markers = self.markers_of(&request.command).chain(sender).map(ArchiveId::Event);
-        let marked = self.document_markers(&request.command).into_iter().flat_map(|marker| {
+        let documents = self.document_markers(&request.command).into_iter().flat_map(|marker| {
             let id = ArchiveId::Event(marker);
             let document = match self.events.find(marker) {
                 Some(record) => record.outcome.refers_to(),
@@ -83,22 +84,18 @@ impl Inventory {
             };
             document.into_iter().chain([id])
         });
-        for id in self
-            .needed_records(&request.command)
-            .chain(marked)
-            .chain([key, shown, event].into_iter().flatten())
-            .chain(markers)
-        {
-            let is_settled = self.archive.is_newer_than_all(id)
+        let records = self.needed_records(&request.command).chain(documents);
+        for id in records.chain([key, key_target, event].into_iter().flatten()).chain(markers) {
+            let needs_no_lookup = self.archive.is_newer_than_all(id)
                 || self.is_in_tables(id)
                 || self.archive.find(id).is_some_and(|record| record.position > covered);
-            if !is_settled {
+            if !needs_no_lookup {
                 ids.push(id);
             }
         }
     }
 
-    /// The records in the table of store events that a command consults besides its own event.
+    /// The ids of the markers and other events that a command reads from the store events' dedup table, besides its own event id.
     fn markers_of(&self, command: &Command) -> impl Iterator<Item = u128> {
         let payment = match command.plain() {
             // Any payment can end up due for a refund, because its order may change before the entry is applied.
@@ -122,21 +119,21 @@ impl Inventory {
             .chain(reinstated)
     }
 
-    /// The id in the table of store events under which the state remembers that `sender` has sent the refused `event`.
+    /// The id of the marker which records that `sender` sent the refused `event`, under the model versions that keep one.
     pub(crate) fn sender_marker(&self, event: u128, sender: Option<&Actor>) -> Option<u128> {
         sender
             .filter(|_| self.rules().refused_events_have_senders)
             .map(|sender| refused_event_id(event, sender))
     }
 
-    /// The id in the table of store events that deleting a dead letter uses up.
+    /// The dedup id of the store event in a dead letter. Deleting the letter marks that id as used, so a retry is not booked.
     pub(crate) fn discarded_event(&self, id: DeadLetterId) -> Option<u128> {
         let ix = self.letters.find(id.uuid()).filter(|_| self.rules().discards_use_event_ids)?;
         let letter = self.letters.get(ix);
         Some(event_id(&letter.store, &letter.summary().discarded_event()?))
     }
 
-    /// Whether a record is open or recent, so that its archived versions do not matter.
+    /// Whether a record is in the in-memory tables, in which case any archived version of it is outdated.
     pub(crate) fn is_in_tables(&self, id: ArchiveId) -> bool {
         match id {
             ArchiveId::Hold(hold) => self.holds.find(hold).is_some(),
@@ -147,7 +144,8 @@ impl Inventory {
         }
     }
 
-    /// The records that a command names by id or by reference, and for a void the document of the event at the end of its chain.
+    /// The holds, orders and transfers that must be in memory to apply `command`: those that it names by id or by reference. For a void,
+    /// these include the documents of the original event, at the end of the chain of voids.
     #[inline]
     pub(crate) fn needed_records<'a>(
         &self,
@@ -163,12 +161,13 @@ impl Inventory {
             .chain(rung_up.into_iter().map(ArchiveId::Order))
     }
 
-    /// The orders that a sale or a return with `reference` may belong to.
+    /// The orders that a till's sale or return with `reference` may belong to. Tries the reference as given, then trimmed, in upper case
+    /// and in lower case, and finally as an order id.
     pub(crate) fn orders_to_ring_up(&self, store: &StoreId, reference: Option<&Reference>) -> Vec<OrderId> {
         let Some(reference) = reference.filter(|_| self.rules().sales_match_orders) else {
             return Vec::new();
         };
-        // A cashier types the reference, and may not mind its case.
+        // A cashier types the reference, possibly in the wrong case.
         let typed = reference.as_str().trim();
         let respelled = [str::to_owned, str::to_ascii_uppercase, str::to_ascii_lowercase]
             .into_iter()
@@ -181,18 +180,18 @@ impl Inventory {
             .unwrap_or_else(|| Vec::from_iter(typed.parse::<OrderId>().ok()))
     }
 
+    /// The orders with exactly this reference: those in memory, then the archived ones whose reference is still remembered.
     fn orders_named(&self, store: &StoreId, reference: &Reference) -> Vec<OrderId> {
         let in_memory = self.orders.with_reference_after(reference, 0).take(MAX_ORDERS_PER_REFERENCE);
-        let in_memory = in_memory
-            .map(|(_, ix)| self.orders.get(ix))
-            .filter(|it| it.reference.as_ref() == Some(reference));
+        let in_memory = in_memory.map(|(_, ix)| self.orders.get(ix));
+        let in_memory = in_memory.filter(|order| order.reference.as_ref() == Some(reference));
         let archived =
             [Some(store), None].map(|store| self.recent.archived_orders().list((store, reference)));
         in_memory.map(|order| order.id).chain(archived.concat()).collect()
     }
 }
 
-/// The store and the reference of a store event that may name an order by it.
+/// For a sale, return or take-back, the store and the reference by which it may name an order. `None` for other commands.
 fn order_reference(command: &Command, rules: Rules) -> Option<(&StoreId, Option<&Reference>)> {
     let is_on_till = |kind| matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return));
     let tagged = || &command.options().tagged;

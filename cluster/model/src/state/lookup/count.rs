@@ -54,8 +54,8 @@ impl Inventory {
         if !self.rules().timed_facts || !command.needs_lookup() {
             return None;
         }
-        let (mut occurred_at, mut seq_is_last_seen) =
-            (command.occurred_at(), command.options().tagged.seq_is_last_seen);
+        let mut occurred_at = command.occurred_at();
+        let mut seq_is_last_seen = command.options().tagged.seq_is_last_seen;
         let (store, item, kind) = if let Some(voided) = command.voided_event() {
             // Voiding the void of a count books that count again.
             let report = self.recent.events().get(self.recent.chain(voided).last()?)?.report.as_ref()?;
@@ -99,7 +99,7 @@ impl Inventory {
         query
     }
 
-    /// Like [`Self::row_query`], but it leaves out the row's agreements, which only matter to whether the count is superseded.
+    /// Like [`Self::row_query`], by row slot and ignoring the row's agreements, which affect only whether the count is superseded.
     pub(in crate::state) fn slot_query(
         &self,
         row: Option<RowSlot>,
@@ -169,8 +169,8 @@ impl CountQuery {
         times.is_some_and(|(stated, latest)| CountTime::Stated(stated).is_before(latest, self.clock))
     }
 
-    /// The latest of the counts in the ledger that were taken after the stated time, if all of them are book entries that have changed
-    /// nothing. `None` if another count stands, or if the ledger no longer tells.
+    /// Finds the latest count after the stated time, provided that all such counts are *repetitions*: book entries that changed nothing.
+    /// Withdrawn counts are ignored. Returns `None` if there is another later count, or the ledger does not reach back far enough.
     pub(in crate::state) fn latest_repetition<E>(
         &self,
         read: &mut impl FnMut(Seq) -> Result<Record, E>,
@@ -206,7 +206,7 @@ impl CountQuery {
         Ok(None)
     }
 
-    /// Whether nothing has changed the row after the stated time, given a record `settled` that was committed by then.
+    /// Whether the row is certainly unchanged since the stated time. `settled` is a ledger record that was committed by that time.
     pub(super) fn is_idle_since(&self, settled: Seq) -> bool {
         self.row.is_some_and(|row| row.last_seq <= settled && row.times.newest_stated <= self.stated)
     }
@@ -223,7 +223,7 @@ impl CountQuery {
         })
     }
 
-    /// The row's net stock change after a count that the ledger has.
+    /// The row's net stock change after the recorded `count`, or `None` if the ledger cannot tell.
     pub(in crate::state) fn changed_since<E>(
         &self,
         count: CountTime,
@@ -254,15 +254,15 @@ impl CountQuery {
         Ok((record.at(), at_utc))
     }
 
-    /// If a clock that was ahead has dated `movement`, the latest time at which it can really have been committed, and so occurred.
+    /// If the leader's wall clock was ahead when it stamped `movement`, returns the commit time according to the current UTC offset.
     fn corrected_commit_time(&self, movement: &Movement) -> Option<UtcMillis> {
         let latest = movement.at.to_utc(self.clock.1);
         (self.corrects_clock && movement.at_utc.0.saturating_sub(latest.0) > MAX_CLOCK_STEP_MS)
             .then_some(latest)
     }
 
-    /// Sums the row's stock changes that a count taken at `time` already includes. It reads the row's movements from the newest
-    /// backwards, and stops once no older one can have occurred after `time`.
+    /// Sums the row's stock changes that a count taken at `time` already includes. It starts from the row's total net change, walks the
+    /// movements backwards, and subtracts those that occurred after `time`. It stops once no older one can have.
     fn walk<E>(
         &self,
         row: RowState,

@@ -12,7 +12,8 @@ use crate::{
     StatedCount,
 };
 
-/// Returns `None` if a later count stands, so that `count` has no effect. It must be in the chain of movements that ends at `head`.
+/// Computes how withdrawing `count` changes its row: the correction to on hand, and the count that becomes the latest. Returns `None` if a
+/// later count supersedes it, so that it has no effect. `count` must be in the chain of movements that ends at `head`.
 pub(in crate::state) fn look_up<E>(
     count: &Movement,
     head: RowHead,
@@ -22,9 +23,11 @@ pub(in crate::state) fn look_up<E>(
     if head.agreed.is_some_and(|agreed| time_of(count).is_before(agreed, head.clock)) {
         return Ok(None);
     }
-    let (mut next, mut withdrawn, mut movements) = (head.last_seq, BTreeSet::from([count.seq]), Vec::new());
-    // The latest remaining count, and the oldest withdrawn one, as positions in `movements`. An entry that has agreed has no position.
-    // A count beyond the look-up's reach is taken to be older than any report that is still to come.
+    let mut next = head.last_seq;
+    let mut withdrawn = BTreeSet::from([count.seq]);
+    let mut movements = Vec::new();
+    // Walk backwards to find the latest remaining count and the oldest withdrawn one, as positions in `movements`. An agreement has no
+    // position. A count beyond the look-up's reach is assumed to be older than any report that is still to come.
     let mut latest: Option<(Option<usize>, CountTime)> = head.agreed.map(|time| (None, time));
     let mut oldest_withdrawn = 0;
     for position in 0..2 * MAX_LOOKUP_MOVEMENTS as usize {
@@ -45,7 +48,7 @@ pub(in crate::state) fn look_up<E>(
             if withdrawn.contains(&next) {
                 oldest_withdrawn = position;
             } else if supersedes(&movement, count, head) {
-                // A late count from before model version 8 would take over, and has not recorded what it said.
+                // A late count from before model version 8 would become the latest, but its quantity was not recorded.
                 let is_unknown = time.is_before(time_of(count), head.clock) && movement.qty == 0;
                 return if is_void && is_unknown { Err(Stop::OutOfReach) } else { Ok(None) };
             } else if latest.is_none_or(|(_, latest)| latest.is_before(time, head.clock)) {
@@ -58,11 +61,12 @@ pub(in crate::state) fn look_up<E>(
     let previous = latest.map(|(_, time)| time);
     let position = latest.and_then(|(position, _)| position).unwrap_or(oldest_withdrawn);
     let base = movements.get(position).ok_or(Stop::OutOfReach)?;
+    // Recompute on hand from the latest remaining count, or else from the balance before the oldest withdrawn one.
     let on_hand = if let Some((None, agreed)) = latest {
         on_hand_by_agreement(count, agreed, head, read)?
     } else if let Some(stated) = latest.and(stated(base)).filter(|stated| stated.is_superseded) {
         let changed = i128::from(head.query.changed_since(stated.time, read)?.ok_or(Stop::OutOfReach)?);
-        // A row in which a stocktake found nothing must have had what has left it since.
+        // If a stocktake found nothing, the row must still have had the units that have left it since.
         if stated.counted == 0 && is_superseded_tally(base) {
             changed.max(0)
         } else {
@@ -84,15 +88,15 @@ pub(in crate::state) fn look_up<E>(
     Ok(Some(CountWithdrawal { read_with: head.counts, correction, previous }))
 }
 
-/// The row's on hand if an entry that agreed at `time` were its latest count. The entry has recorded no quantity, and a movement of
-/// it may be far from its place in the ledger. But the balance rested on it at the last point at which no later count stood.
+/// The row's on hand if the agreement at `time` were its latest count. An agreement records no quantity, so this walks back to the last
+/// balance that no later count had affected, and adds the changes since then that the agreement does not include.
 fn on_hand_by_agreement<E>(
     count: &Movement,
     time: CountTime,
     head: RowHead,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
 ) -> Result<i128, Stop<E>> {
-    // The later counts that stood at this point of the walk, and the changes that awaited their correction.
+    // The walk must pass these: later counts that were in effect at this point, and changes whose correction it has already met.
     let mut pending = BTreeSet::from([count.seq]);
     let (mut next, mut changed) = (head.last_seq, 0);
     for _ in 0..2 * MAX_LOOKUP_MOVEMENTS {
@@ -116,20 +120,22 @@ fn on_hand_by_agreement<E>(
     Err(Stop::OutOfReach)
 }
 
-/// Whether a stocktake booked `count` when its row had a later one already.
+/// Whether a stocktake booked `count` when the row already had a later count.
 pub(super) fn is_superseded_tally(count: &Movement) -> bool {
     count.reason_code() == Some(ReasonCode::Stocktake) && stated(count).is_some_and(|it| it.is_superseded)
 }
 
+/// The quantity and time that a count reported, if its movement records them.
 fn stated(count: &Movement) -> Option<StatedCount> {
     count.tagged()?.count
 }
 
-/// A count from before model version 8 has none.
+/// The time that a count's movement records. A count from before model version 8 records none.
 fn recorded_time(count: &Movement) -> Option<CountTime> {
     stated(count).map(|stated| stated.time).or_else(|| count.tagged()?.agreed)
 }
 
+/// When a count was taken: its recorded time, else the time that its fact stated, else its commit time.
 pub(super) fn time_of(count: &Movement) -> CountTime {
     match (recorded_time(count), count.fact().and_then(|fact| fact.occurred_at)) {
         (Some(time), _) => time,
@@ -138,7 +144,8 @@ pub(super) fn time_of(count: &Movement) -> CountTime {
     }
 }
 
-/// Between counts of the same time, the one that arrived later stands. So does a later one that has not recorded what it said.
+/// Whether the count `other` overrides `count`. The one taken later wins. On a tie, or if the one that arrived later has no recorded time,
+/// the one that arrived later wins.
 fn supersedes(other: &Movement, count: &Movement, head: RowHead) -> bool {
     if other.seq > count.seq {
         recorded_time(other).is_none() || !time_of(other).is_before(time_of(count), head.clock)
@@ -147,7 +154,7 @@ fn supersedes(other: &Movement, count: &Movement, head: RowHead) -> bool {
     }
 }
 
-/// Where a change falls in time. A reversal takes the place of its original.
+/// Describes when `change` occurred, for comparison with a count. A reversal is dated like the movement that it reverses.
 fn occurrence<E>(
     change: &Movement,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,

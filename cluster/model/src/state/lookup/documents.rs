@@ -1,4 +1,5 @@
-//! The documents whose reports a command may change although it does not name them by id. They may be archived.
+//! Finds the *documents* (orders, transfers and blocks) that a command may change without naming their ids, such as the deliveries with a
+//! receipt's reference. They may be archived, so the leader must look them up first.
 
 use crate::tables::TrackedEvent;
 use crate::tables::recent::events::EventKind;
@@ -9,18 +10,15 @@ use crate::{
 };
 
 impl Inventory {
-    /// The markers that may name the document of what a void or a reversal takes back.
+    /// For a void or a reversal, the ids of the markers that may point to the document on which the original was recorded.
     #[inline]
     pub(crate) fn document_markers(&self, command: &Command) -> Vec<u128> {
         match command.plain() {
             _ if !self.rules().filed_reports => Vec::new(),
-            Command::Reverse(request) => command
-                .originals()
-                .iter()
-                .map(|it| it.seq)
-                .chain([request.seq])
-                .map(filed_record_id)
-                .collect(),
+            Command::Reverse(request) => {
+                let originals = command.originals().iter().map(|original| original.seq);
+                originals.chain([request.seq]).map(filed_record_id).collect()
+            }
             _ => Vec::from_iter(
                 command.voided_event().and_then(|id| self.recent.chain(id).last()).map(filed_event_id),
             ),
@@ -34,16 +32,15 @@ impl Inventory {
             (EventKind::NamedSale(order), _) => {
                 self.orders_to_ring_up(&report.store, Some(order)).into_iter().map(ArchiveId::Order).collect()
             }
-            (EventKind::Delivery(None), Some(reference)) => report
-                .goods
-                .iter()
-                .flat_map(|(item, _)| self.deliveries_named(&report.store, item, reference))
-                .collect(),
-            (what, _) => self.with_deliveries_beside(Vec::from_iter(what.document())),
+            (EventKind::Delivery(None), Some(reference)) => {
+                let goods = report.goods.iter();
+                goods.flat_map(|(item, _)| self.deliveries_named(&report.store, item, reference)).collect()
+            }
+            (kind, _) => self.with_deliveries_beside(Vec::from_iter(kind.document())),
         }
     }
 
-    /// The deliveries that share a reference with the receipt or the transfer of a command.
+    /// The deliveries that share a reference with the command's receipt or transfer. A receipt may be matched with any of them.
     #[inline]
     pub(super) fn deliveries_of(&self, command: &Command) -> Vec<ArchiveId> {
         let is_delivery = |kind| matches!(kind, FactKind::Receipt(_, ReceiptKind::Delivery));
@@ -78,7 +75,7 @@ impl Inventory {
         found.unwrap_or_default()
     }
 
-    /// The deliveries with the destination and the reference of transfer `id`.
+    /// The deliveries with the same destination row and reference as transfer `id`, or `None` if it has no known reference.
     pub(crate) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
         let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
             Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
@@ -88,7 +85,7 @@ impl Inventory {
         Some(self.deliveries_named(&row.store, &row.item, reference))
     }
 
-    /// Some documents, and the deliveries that share a reference with any of them.
+    /// Extends `documents` with the deliveries that share a destination and a reference with any transfer among them.
     pub(crate) fn with_deliveries_beside(&self, mut documents: Vec<ArchiveId>) -> Vec<ArchiveId> {
         for position in 0..documents.len() {
             if let ArchiveId::Transfer(id) = documents[position] {
@@ -98,14 +95,16 @@ impl Inventory {
         documents
     }
 
+    /// The deliveries that share a reference with the transfers whose movements a void or a reversal takes back.
     fn deliveries_of_originals(&self, command: &Command) -> Vec<ArchiveId> {
-        let transfers = command.originals().iter().filter_map(|it| match it.archive_id()? {
+        let transfers = command.originals().iter().filter_map(|original| match original.archive_id()? {
             ArchiveId::Transfer(id) => self.deliveries_beside(id),
             _ => None,
         });
         transfers.flatten().collect()
     }
 
+    /// The deliveries to `store` with `reference` for the item or barcode `named`, and for its components if it is a kit.
     fn deliveries_with(
         &self,
         command: &Command,
@@ -119,6 +118,7 @@ impl Inventory {
         Some(items.flat_map(|item| self.deliveries_named(store, item, reference)).collect())
     }
 
+    /// The deliveries of `item` to `store` with `reference`, in memory or archived, including those to rows merged into its row.
     fn deliveries_named(&self, store: &StoreId, item: &ItemId, reference: &Reference) -> Vec<ArchiveId> {
         let row = self.row_slot(store, &self.stocked_as(store, item)).filter(|_| self.rules().filed_reports);
         let Some(row) = row else { return Vec::new() };

@@ -27,7 +27,7 @@ enum Wanted {
     /// The first and the last record of a voided event. Both are 0 if it wrote none.
     Event(Seq, Seq),
     UnknownEvent(u128),
-    /// The movements of an event that the state follows.
+    /// The movements of an event that the state still tracks, so that the ledger need not be read.
     Known(Vec<Original>),
 }
 
@@ -46,20 +46,18 @@ pub struct RowHead {
 }
 
 impl Inventory {
-    /// Looks up the row of a movement for [`ReversalQuery::run`].
+    /// Copies the current state of a movement's row for [`ReversalQuery::run`], or returns `None` if the row is gone.
     #[must_use]
     pub fn row_head(&self, movement: &Movement) -> Option<RowHead> {
         let ix = self.find_row(&movement.store, &movement.item)?;
         let row = self.rows.get(ix);
+        let newest_agreement = self.agreements_of_row(ix).next_back();
         Some(RowHead {
             number: row.number.get(),
             version: row.version.get(),
             last_seq: Seq(row.last_seq),
             counts: (row.counted, self.latest_count(ix)),
-            agreed: self
-                .agreements_of_row(ix)
-                .next_back()
-                .map(|place| self.agreements.get(place).count_time()),
+            agreed: newest_agreement.map(|place| self.agreements.get(place).count_time()),
             clock: self.clock.utc(),
             query: self.row_query(&movement.store, &movement.item, None, None),
             follows_renames: self.rules().undo_follows_merges,
@@ -93,6 +91,7 @@ impl History<'_> {
         })
     }
 
+    /// What to look up to reverse record `seq`: the movements that replaced it if it was rebooked, otherwise the record itself.
     fn wanted_record(&self, seq: Seq) -> Wanted {
         let rebooked = self.recent.rebooked(seq);
         match rebooked.as_deref() {
@@ -141,7 +140,7 @@ impl ReversalQuery {
                 if let Some(head) =
                     head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
                 {
-                    // A void also withdraws a count that has no effect, so that it never gets one again. So does undoing a stocktake.
+                    // A void, or undoing a stocktake, also withdraws a superseded count, so that it cannot take effect again later.
                     let withdraws_idle = is_void || count_withdrawal::is_superseded_tally(movement);
                     let idle =
                         CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
@@ -164,29 +163,32 @@ impl ReversalQuery {
         }
     }
 
-    /// The movements of an event of which only the last record is stored. It has two if it exceeds the delivery or order with its reference.
+    /// The movements of an event whose dedup record has only its last sequence number. A receipt or sale that exceeded its delivery or
+    /// order was booked in several movements, and the last one links to the first.
     fn event_ending_at<E>(
         &self,
         last: Seq,
         read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
     ) -> Result<Vec<Movement>, Stop<E>> {
         let named = self.named_by(last, read)?;
-        let excess = named.last().filter(|it| matches!(it.kind, MovementKind::Received | MovementKind::Sold));
-        let Some(first) = excess.and_then(|it| it.tagged()?.first_seq) else { return Ok(named) };
+        let excess = named
+            .last()
+            .filter(|movement| matches!(movement.kind, MovementKind::Received | MovementKind::Sold));
+        let Some(first) = excess.and_then(|movement| movement.tagged()?.first_seq) else { return Ok(named) };
         let mut all = event_movements(first, last, read)?;
-        all.retain(|it| it.goods_moved() != 0);
+        all.retain(|movement| movement.goods_moved() != 0);
         Ok(if all.len() > 1 { all } else { named })
     }
 
-    /// The movements that a record stands for. A command's response gives its last record, which may be an order event, or the
-    /// correction for a change that a count already includes.
+    /// The movements to reverse when a client names record `seq`. Clients know a command by its last record, which may be an order event or
+    /// the correction of a change that a count already includes. Those lead back to the movements of goods.
     fn named_by<E>(
         &self,
         seq: Seq,
         read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
     ) -> Result<Vec<Movement>, Stop<E>> {
         Ok(match read(seq)? {
-            // It is no count, and whoever withdraws it does not mean to reverse a sale.
+            // A correction is not a count, and a client that withdraws a count does not mean to reverse a sale.
             Record::Movement(correction)
                 if self.withdraws_count && correction.is_already_counted_correction() =>
             {
@@ -195,14 +197,13 @@ impl ReversalQuery {
             Record::Movement(last) if last.tagged().is_some() => linked_to(last, read)?,
             Record::Movement(correction) if correction.is_already_counted_correction() => {
                 // The block of goods that arrived blocked lies between their receipt and its correction.
-                match read(correction.prev_seq)?.into_movement() {
+                let original = match read(correction.prev_seq)?.into_movement() {
                     Some(block) if block.kind == MovementKind::Blocked => {
                         read(block.prev_seq)?.into_movement()
                     }
-                    original => original,
-                }
-                .into_iter()
-                .collect()
+                    previous => previous,
+                };
+                Vec::from_iter(original)
             }
             Record::Movement(movement) => vec![movement],
             Record::Order(event) => {
@@ -230,6 +231,7 @@ impl ReversalQuery {
     }
 }
 
+/// The movements from `first` to `last` that carry a store event's id. Other records in that range are skipped.
 fn event_movements<E>(
     first: Seq,
     last: Seq,
@@ -241,7 +243,8 @@ fn event_movements<E>(
         .collect()
 }
 
-/// The movements that one of model version 8 or later stands for.
+/// Follows the links of a movement from model version 8 on to the movements that are reversed as one: a correction leads to the movement
+/// that it corrects, and a kit, or the corrected movement of an order, to all of its lines.
 fn linked_to<E>(
     named: Movement,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
@@ -266,6 +269,7 @@ fn linked_to<E>(
     Ok(movements)
 }
 
+/// Whether `movement` moved the goods of the order event: a sale for a payment or fulfillment, or a receipt for a return.
 fn belongs_to(movement: &Movement, event: &OrderEvent) -> bool {
     match (event.kind, movement.kind, &movement.cause) {
         (
@@ -280,7 +284,8 @@ fn belongs_to(movement: &Movement, event: &OrderEvent) -> bool {
     }
 }
 
-/// Walks a row's movements back to `movement`, to learn whether it is still the same row and whether a reversal exists.
+/// Describes `movement` for a reversal. Walks its row's chain back to it, to learn whether it is already reversed and whether the row is
+/// still the same one. The result has no row number if the row was removed since.
 fn trace<E>(
     movement: &Movement,
     head: Option<RowHead>,

@@ -1,8 +1,8 @@
-//! Derives who gets the goods of a row that has fewer than it has promised. Order views and the pick list use it.
+//! Derives which orders get the goods of a row that has reserved more than it has. Order views and the pick list use it.
 //!
-//! Unblocked units on hand go to picked units, and then to the open claims in the order in which they were made. So the last
-//! claims wait. Holds without an order have no place in the queue. They count as behind an
-//! order, except for as many units as they had when that order began to wait.
+//! An order's reservation on a row is its *claim*. Unblocked units on hand go first to picked units, and then to the claims in the order in
+//! which they were made, so the last claims wait. Holds without an order, such as carts, rank behind an order, except for as many units as
+//! they reserved when that order began to wait.
 //!
 //! On an oversold row the first buyer to pay wins, so there all committed units come before all unpaid ones.
 
@@ -14,7 +14,7 @@ use crate::tables::{Hold, Order, RowSlot};
 use crate::{Backorder, HoldKind, Inventory};
 
 impl Inventory {
-    /// The open units of `order` for which there are no goods.
+    /// The unpicked units of `order` that its rows cannot supply yet, each with the expected arrival of the goods that will cover them.
     pub(in crate::state) fn backorders(&self, order: &Order, hold: &Hold) -> Vec<Backorder> {
         if hold.reserved_lines().all(|(row, _)| self.rows.get(row).available >= 0) {
             return Vec::new();
@@ -31,7 +31,7 @@ impl Inventory {
         waiting.collect()
     }
 
-    /// Whether a store has units of `order` left to pick, and goods for all of them. `is_wanted` selects the stores by their rows.
+    /// Whether some store has units of `order` left to pick and the goods for all of them. Only rows that are `is_wanted` count.
     pub(in crate::state) fn can_be_picked(
         &self,
         order: &Order,
@@ -48,7 +48,8 @@ impl Inventory {
         stores.into_values().any(|has_goods| has_goods)
     }
 
-    /// The units that a row lacks for the claims up to and including the `claim` of `order`.
+    /// How many units the row lacks to serve its queue up to and including the `claim` of `order`. The shortage falls on the end of the
+    /// queue first: if the row is 5 short and 3 units are reserved behind the claim, the result is 2.
     fn missing_through(&self, order: &Order, claim: &RowClaim) -> u64 {
         let row = claim.row;
         let committed_first = self.rules().short_lines_checked

@@ -1,13 +1,14 @@
 //! Tells which units of a cart or an order belong to an item or a kit, and so which of them a stop-sale affects.
 //!
-//! A hold has one line per row, so a kit's components share their lines with loose goods. The kits are as many as the lines make up,
-//! less the *loose sets*: those that the other goods would make up too, which the record has counted when it got its lines.
+//! A hold has one line per row, so a kit's components share their lines with the same items bought separately (*loose* goods). The number
+//! of kits is the number of complete sets in the lines, minus the *loose sets*: the complete sets among the loose goods, which are counted
+//! when the lines are reserved.
 //!
-//! Say that a kit is a rattle and two mugs, and an order has the kit and a third mug. Two of its three mugs are the kit's until the
-//! kit has been cancelled or has left. A hand-over counts as loose goods for as long as the kit stays whole.
+//! Say that a kit is a rattle and two mugs, and an order has the kit and a third mug. Two of the three mugs belong to the kit until it is
+//! cancelled or handed over. Units that are handed over count as loose goods as long as the remaining ones still form the kit.
 //!
-//! A cancellation or an edit names components, and does not say whether it means a kit or the same loose goods. So the loose sets of
-//! an order never grow, and they are the first to go unless the kit is stopped. In doubt, a recall then finds the kit.
+//! A cancellation or an edit names only components, so it may mean either. So an order's loose sets never grow, and are removed first unless
+//! the kit is stopped. When in doubt, a recall then finds the kit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,9 +20,10 @@ use crate::{Inventory, ItemId, ItemUnits, OrderStatus, StoreId};
 #[derive(Default)]
 struct Units {
     open: u64,
+    /// The units that have left the store.
     left: u64,
     returned: u64,
-    /// They include what a line lacked when it was weighed, because its kit is still whole.
+    /// Includes what a weighed line fell short by, so that its kit still counts as complete.
     cancelled: u64,
     /// The part of `open` that stopped kits have claimed so far.
     stopped: u64,
@@ -44,12 +46,13 @@ impl Part<'_> {
     }
 }
 
-/// The number of whole kits in a figure.
+/// The number of complete kits that the units selected by `figure` make up.
 fn sets(parts: &[Part<'_>], figure: Figure) -> u64 {
     parts.iter().map(|part| part.total(figure) / part.per).min().unwrap_or(0)
 }
 
-/// Finds the `wanted` units of each part among its lines. The stores that have whole kits come first.
+/// Distributes the `wanted` units of each component over its rows, up to each row's `figure`. The first pass takes only units that form
+/// complete kits within one store, and the second takes the rest.
 fn spread(parts: &[Part<'_>], figure: Figure, wanted: impl Fn(&Part<'_>) -> u64) -> BTreeMap<RowSlot, u64> {
     let mut in_stores = BTreeMap::<&StoreId, Vec<u64>>::new();
     for (position, part) in parts.iter().enumerate() {
@@ -97,7 +100,8 @@ impl Inventory {
         self.stopped_among(Some(order), hold, &mut lines).into_values().collect()
     }
 
-    /// For each row on which a hold has stopped units, the stopped item or kit, and the open units that are still on sale.
+    /// Maps each row on which a hold has units under a stop-sale to the stopped item or kit, and to the open units that are unaffected. If
+    /// a stopped kit has 2 of the hold's 3 mugs, the mugs' row maps to (kit, 1).
     pub(crate) fn stopped_rows(&self, hold: &Hold) -> BTreeMap<RowSlot, (ItemId, u64)> {
         let stopped_on = |row| self.catalog.has_stop_sales().then(|| self.stopped_item_on(hold, row))?;
         let mut rows = BTreeMap::new();
@@ -110,14 +114,15 @@ impl Inventory {
             let stopped = self.stopped_among(order, hold, &mut lines);
             rows.retain(|&row, found| {
                 let units = stopped.get(&row).filter(|units| units.open > 0);
-                units.map(|it| *found = (it.item.clone(), lines[&row].open - it.open)).is_some()
+                units.map(|share| *found = (share.item.clone(), lines[&row].open - share.open)).is_some()
                     || self.is_row_stopped(row)
             });
         }
         rows
     }
 
-    /// The rows on which the units that have just `left` with an order included stopped ones, each with the stopped item or kit.
+    /// Finds the stopped goods in a hand-over that was just booked, whose units per row are `left`. Units on sale are assumed to leave
+    /// first, so a row is returned, with its stopped item or kit, only if more than those have left.
     pub(crate) fn stopped_in_hand_over(
         &self,
         order: &Order,
@@ -134,7 +139,7 @@ impl Inventory {
         stopped.into_iter().map(|(row, units)| (row, units.item)).collect()
     }
 
-    /// For the kits of a cart or an order, how many more of each its other goods would make up, if any.
+    /// The recorded loose sets of a cart or an order: for each kit, the complete sets of its components that were bought separately.
     pub(crate) fn loose_sets_of(&self, hold: &Hold) -> &[(ItemId, u64)] {
         match self.order_with(hold) {
             Some(order) => &order.tagged.rare.loose_sets,
@@ -143,7 +148,8 @@ impl Inventory {
         }
     }
 
-    /// How many a hold has of each kit that has loose sets and is not stopped. Those sets go first if it loses units.
+    /// The number of real kits in a hold, for each kit that has loose sets and is not stopped. Callers take this before the hold loses
+    /// units, so that the loss reduces the loose sets first.
     #[inline]
     pub(crate) fn kits_to_keep(&self, hold: &Hold) -> Vec<(ItemId, u64)> {
         let loose = self.loose_sets_of(hold);
@@ -157,7 +163,8 @@ impl Inventory {
             .collect()
     }
 
-    /// The loose sets of the kits among the `items` that a hold has just reserved, for those that have any.
+    /// Counts the loose sets of a hold that has just reserved `items`: the complete sets in its lines minus the kits that were ordered. If
+    /// the lines make up 3 sets and 2 kits were ordered, 1 set is loose. Kits without loose sets are omitted.
     pub(crate) fn count_loose_sets<'a>(
         &self,
         hold: &Hold,
@@ -176,7 +183,7 @@ impl Inventory {
         loose.into_iter().filter(|&(_, count)| count > 0).collect()
     }
 
-    /// How many of each of `kits` the units of a hold make up, less those that are cancelled.
+    /// For each of `kits`, the complete sets that the hold's units make up, minus the complete sets among its cancelled units.
     fn whole_sets(&self, hold: &Hold, kits: &[(ItemId, Components)]) -> BTreeMap<ItemId, u64> {
         let lines = self.totals_on_rows(self.order_with(hold), hold);
         let mut totals = BTreeMap::<&ItemId, (u64, u64)>::new();
@@ -191,7 +198,7 @@ impl Inventory {
             let whole = |figure: fn(&(u64, u64)) -> u64| {
                 parts.iter().map(|(item, per)| totals.get(item).map_or(0, figure) / per).min().unwrap_or(0)
             };
-            sets.insert(kit.clone(), whole(|it| it.0) - whole(|it| it.1));
+            sets.insert(kit.clone(), whole(|&(all, _)| all) - whole(|&(_, cancelled)| cancelled));
         }
         sets
     }
@@ -204,7 +211,7 @@ impl Inventory {
         self.items.text(self.rows.get(row).item)
     }
 
-    /// A merge can have made two components one.
+    /// The units of each component in one kit, by final id. Components that have been merged into one item are added up.
     fn per_kit<'a>(&'a self, parts: &'a Components) -> BTreeMap<&'a ItemId, u64> {
         let mut per_kit = BTreeMap::new();
         for (item, per) in parts.iter() {
@@ -213,7 +220,8 @@ impl Inventory {
         per_kit
     }
 
-    /// Goods that a store has handed over count as having left, even if the order was cancelled or had expired.
+    /// Sums the open, handed-over, returned and cancelled units of a cart or an order on each row. Goods that a store has handed over count
+    /// as having left, even if the order was cancelled or had expired.
     fn totals_on_rows(&self, order: Option<&Order>, hold: &Hold) -> Lines {
         let mut lines = Lines::new();
         for line in hold.lines.iter() {
@@ -234,11 +242,8 @@ impl Inventory {
             let Some(row) = self.row_slot(&line.store, &line.item) else { continue };
             let units = lines.entry(row).or_default();
             // The hold of an unpaid order has confirmed them already.
-            let qty = line.qty.get().saturating_sub(if order.status == OrderStatus::Placed {
-                units.left
-            } else {
-                0
-            });
+            let confirmed = if order.status == OrderStatus::Placed { units.left } else { 0 };
+            let qty = line.qty.get().saturating_sub(confirmed);
             units.left += qty;
             units.cancelled = units.cancelled.saturating_sub(qty);
             if order.status == OrderStatus::Expired {
@@ -253,6 +258,7 @@ impl Inventory {
         lines
     }
 
+    /// The stopped units in `lines`, by row. Notes each stopped kit's share in `lines`, so that two kits do not claim the same units.
     fn stopped_among(
         &self,
         order: Option<&Order>,
@@ -278,6 +284,7 @@ impl Inventory {
         stopped
     }
 
+    /// The open and handed-over units of the rows whose item `is_wanted`, regardless of kits.
     fn own_units(&self, lines: &Lines, is_wanted: impl Fn(&ItemId) -> bool) -> BTreeMap<RowSlot, ItemUnits> {
         let wanted =
             lines.iter().filter(|&(&row, units)| units.open + units.left > 0 && is_wanted(self.item_on(row)));
@@ -288,6 +295,8 @@ impl Inventory {
         found.collect()
     }
 
+    /// The share of `lines` that belongs to `kit`, by row. Derives how many kits are open, handed over and returned, and then distributes
+    /// their components over the rows.
     fn kit_units(
         &self,
         lines: &Lines,
@@ -303,17 +312,21 @@ impl Inventory {
         }
         let parts = Vec::from_iter(parts.into_values());
         let loose = loose_sets.iter().find(|(known, _)| known == kit).map_or(0, |&(_, count)| count);
-        let ordered = sets(&parts, |it| it.open + it.left + it.cancelled).saturating_sub(loose);
-        let kept = ordered.saturating_sub(sets(&parts, |it| it.cancelled));
+        let ordered = sets(&parts, |units| units.open + units.left + units.cancelled).saturating_sub(loose);
+        let kept = ordered.saturating_sub(sets(&parts, |units| units.cancelled));
         // A kit of which only some components have ended is still open.
-        let begun = ordered.saturating_sub(sets(&parts, |it| it.left + it.cancelled));
-        let open_kits = kept.min(sets(&parts, |it| it.open)).max(begun);
-        let open_of = |part: &Part<'_>| part.total(|it| it.open).min(open_kits.saturating_mul(part.per));
-        let open = spread(&parts, |it| it.open - it.stopped, open_of);
-        let left =
-            spread(&parts, |it| it.left, |part| kept.saturating_mul(part.per).saturating_sub(open_of(part)));
-        let returned_kits = sets(&parts, |it| it.returned);
-        let returned = spread(&parts, |it| it.returned, |part| returned_kits * part.per);
+        let begun = ordered.saturating_sub(sets(&parts, |units| units.left + units.cancelled));
+        let open_kits = kept.min(sets(&parts, |units| units.open)).max(begun);
+        let open_of =
+            |part: &Part<'_>| part.total(|units| units.open).min(open_kits.saturating_mul(part.per));
+        let open = spread(&parts, |units| units.open - units.stopped, open_of);
+        let left = spread(
+            &parts,
+            |units| units.left,
+            |part| kept.saturating_mul(part.per).saturating_sub(open_of(part)),
+        );
+        let returned_kits = sets(&parts, |units| units.returned);
+        let returned = spread(&parts, |units| units.returned, |part| returned_kits * part.per);
         let rows = open.keys().copied().filter(|row| open[row] + left[row] > 0);
         let units = |row: RowSlot| ItemUnits {
             item: kit.clone(),

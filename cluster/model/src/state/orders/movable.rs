@@ -1,4 +1,4 @@
-//! Decides which open units of an order may leave a row, and which others must go with them. Rerouting finds them a store.
+//! Decides which open units of an order may leave a row, and which others must go with them. Rerouting then finds them a store.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use crate::tables::catalog::Components;
 use crate::tables::{Hold, Order, RowSlot};
 use crate::{Inventory, ItemId, StoreId};
 
-/// By row slot, units of an order.
+/// An order's units, by row slot.
 pub(crate) type Units = BTreeMap<RowSlot, u64>;
 
 /// The row slots and units that move together.
@@ -15,7 +15,7 @@ pub(crate) type Bundle = Vec<(RowSlot, u64)>;
 /// The row slots of a kit's components in one store, and the units of each in one kit.
 type KitRows = Vec<(RowSlot, u64)>;
 
-/// What ties the units of one order to their stores and to each other.
+/// The constraints on moving an order's units: picked units stay in their store, and a kit's components move together.
 pub(crate) struct MovableUnits<'a> {
     inventory: &'a Inventory,
     /// The units that a store has picked, or packed as a substitute.
@@ -27,6 +27,7 @@ pub(crate) struct MovableUnits<'a> {
 }
 
 impl<'a> MovableUnits<'a> {
+    /// Collects the constraints of `order`. Adds the number of examined records to `work`, the caller's measure of cost.
     pub(in crate::state) fn of(
         inventory: &'a Inventory,
         order: &'a Order,
@@ -49,7 +50,7 @@ impl<'a> MovableUnits<'a> {
         Self { infers_kits: !order.tagged.records_all_kits, ..Self::unpaid(inventory, hold, picked) }
     }
 
-    /// The same for a cart or an unpaid order, of which only the `picked` units must stay.
+    /// Collects the constraints of a cart or an unpaid order: its recorded kits, and the `picked` units, which must stay.
     pub(crate) fn unpaid(inventory: &'a Inventory, hold: &Hold, picked: Units) -> Self {
         let mut kits: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (_, kit) in inventory.kits_of(hold) {
@@ -58,7 +59,8 @@ impl<'a> MovableUnits<'a> {
         Self { inventory, picked, kits, infers_kits: false }
     }
 
-    /// The units that may leave `row`, with the other components of their kits. A kit with a picked component stays whole.
+    /// The `open` units that may move off `row`, together with the other components of their kits, transitively. Picked units stay, and so
+    /// does the rest of a partly picked kit. The result is empty if any of the rows has nothing that may move.
     pub(crate) fn bundle(&self, row: RowSlot, open: &Units, work: &mut usize) -> Bundle {
         let (mut bundle, mut pending) = (Units::new(), vec![row]);
         while let Some(next) = pending.pop() {
@@ -90,7 +92,7 @@ impl<'a> MovableUnits<'a> {
         self.picked.get(&row).copied().unwrap_or(0)
     }
 
-    /// The kits with the item of `row` whose components are all `open` in its store.
+    /// The kits that contain the item of `row` and whose components all have `open` units in that store.
     fn kits_on(&self, row: RowSlot, open: &Units, work: &mut usize) -> Vec<KitRows> {
         let inventory = self.inventory;
         let (store, item) = (inventory.store_of(row), inventory.items.text(inventory.rows.get(row).item));

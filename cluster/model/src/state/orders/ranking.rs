@@ -8,7 +8,7 @@ use crate::{GroupId, Inventory, Strategy};
 /// The fixed-point 1. Every number up to 46 divides it, so that equal sums of small fractions tie exactly.
 const ONE: u64 = 9_419_588_158_802_421_600;
 
-/// A measure of the risk that a store will not find the units. The store with the lowest sum wins.
+/// A score for the risk that a store will not find the units on its shelf. The store with the lowest sum wins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Penalty(u128);
 
@@ -16,7 +16,8 @@ impl Penalty {
     /// The lowest penalty. A search can stop at the first store that has it.
     pub const NONE: Self = Self(0);
 
-    /// The penalty for leaving `left` units on a row, which must have `doubtful` of them to stay clear of its ranking buffer.
+    /// The penalty for leaving `left` units on a row whose last `doubtful` units (its ranking buffer) may not really exist. `Ordered`
+    /// penalizes only dipping into them. `Deepest` gives 1 / (spare + 1), so 3 spare units cost 1/4, and 1 more per doubtful unit taken.
     fn of(strategy: Strategy, left: u64, doubtful: u64) -> Self {
         match (strategy, left.checked_sub(doubtful)) {
             (Strategy::Ordered, Some(_)) => Self::NONE,
@@ -39,8 +40,8 @@ impl Inventory {
         self.groups.get(group).map_or_default(|known| known.strategy)
     }
 
-    /// The penalty for taking `qty` units from a row whose shelf has `free` units above its safety stock. Units that do not come
-    /// from the shelf have none.
+    /// The penalty for taking `qty` units from a row with `free` units above its safety stock. If `free` is 0, the units are backordered or
+    /// incoming rather than on the shelf, and there is no penalty.
     pub(crate) fn penalty(&self, strategy: Strategy, row: RowSlot, free: u64, qty: u64) -> Penalty {
         if free == 0 {
             return Penalty::NONE;

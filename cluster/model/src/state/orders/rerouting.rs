@@ -1,5 +1,5 @@
-//! Decides where the unpicked units of an order go when their row is oversold or their store has closed. The list of reroutable orders and the command both
-//! use it, so an order is listed only if it would move.
+//! Decides where the unpicked units of an order go when their row is oversold or their store has closed. The list of reroutable orders and
+//! the command both use it, so an order is listed only if it would move. A *bundle* is a set of units that move together.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,13 +9,13 @@ use crate::collections::btree::set_of;
 use crate::tables::{Hold, Order, RowSlot};
 use crate::{GroupId, Inventory, MAX_RECORDED_LINES, OrderId, Rerouting, StayReason, StoreId, TradingState};
 
-/// The slots of the rows that units leave and go to, and their number.
+/// The source row, the destination row and the number of units.
 type Move = (RowSlot, RowSlot, u64);
 
 impl Order {
-    /// The order's permission to move, if its progress allows that now.
+    /// The order's rerouting settings, if it may move now: it awaits fulfillment, has unpicked units, and can record another move.
     ///
-    /// A move replaces the hold, which would void the payment of an unpaid order. The list index uses this and is not rebuilt when
+    /// An unpaid order stays, because a move replaces the hold and would void its payment. The list index uses this and is not rebuilt when
     /// the model version rises, so it must not depend on the rules.
     pub(in crate::state) fn active_rerouting(&self, hold: &Hold) -> Option<&Rerouting> {
         self.progress().rerouting.as_ref().filter(|_| {
@@ -27,8 +27,8 @@ impl Order {
     }
 }
 
-/// The results of the searches that a list of reroutable orders has made. Orders that need the same units from the same group
-/// share one. A result can be as old as this value, so keep it for one page only.
+/// Caches the searches for target stores while a list of reroutable orders is built. Orders that need the same units from the same group
+/// share a result. Results are never invalidated, so keep the cache for one page only.
 #[derive(Debug, Default)]
 pub struct RerouteSearches {
     groups: BTreeMap<GroupId, GroupSearches>,
@@ -49,8 +49,8 @@ struct GroupSearches {
 }
 
 impl RerouteSearches {
-    /// Whether [`Inventory::rerouted_lines`] has a result. That depends on neither the order of the stores nor earlier moves,
-    /// because the first move settles it.
+    /// Whether [`Inventory::rerouted_lines`] would move anything. One possible move is enough, so this skips the ranking and uses cached
+    /// results. If the work budget runs out first, it returns false and sets `is_interrupted`.
     pub(in crate::state) fn would_move(&mut self, inventory: &Inventory, order: &Order, hold: &Hold) -> bool {
         let Self { groups, work, max_work, is_interrupted } = self;
         let Some((rerouting, short)) = inventory.rows_to_leave(order, hold) else { return false };
@@ -98,8 +98,8 @@ impl Inventory {
         (after != before).then_some(after)
     }
 
-    /// Moves as many as possible of the wanted lines that have `missing` units. Of the wanted units, those `before` are reserved
-    /// already. The `overdue` units of other holds count as free.
+    /// Returns the `wanted` lines after moving as many as possible off the rows that are `missing` units, to the best stores of the group.
+    /// `before` is what the order reserves already. The `overdue` units, which expired holds still reserve, count as free.
     pub(crate) fn moved_lines(
         &self,
         rerouting: &Rerouting,
@@ -108,20 +108,20 @@ impl Inventory {
         missing: &[(RowSlot, u64)],
         overdue: &Units,
     ) -> Units {
-        let (mut stores, mut after) = (self.live_stores(&rerouting.group), wanted);
+        let mut stores = self.live_stores(&rerouting.group);
+        let mut after = wanted;
         for &(row, missing) in missing {
             let bundle = movable.bundle(row, &after, &mut 0);
             if bundle.is_empty() {
                 continue;
             }
-            // A store that ships a part of the order anyway adds no parcel.
+            // Prefer stores that already ship a part of the order, because they add no parcel.
             let used: BTreeSet<u32> = set_of(after.keys().map(|&row| self.rows.get(row).store));
             stores.sort_by_cached_key(|store| !used.contains(store));
             let offer = |from, store| self.offer(from, store, (before, &after), overdue);
             let ranked = self.ranked_targets(&bundle, &rerouting.group, &stores, &used, offer);
-            for (from, to, qty) in
-                Self::moves(&bundle, rerouting.allow_split.then_some(missing), &ranked, offer)
-            {
+            let splittable = rerouting.allow_split.then_some(missing);
+            for (from, to, qty) in Self::moves(&bundle, splittable, &ranked, offer) {
                 *after.entry(from).or_default() -= qty;
                 *after.entry(to).or_default() += qty;
             }
@@ -130,9 +130,10 @@ impl Inventory {
         after
     }
 
-    /// The order's permission and its oversold rows, if it has any and may leave them.
+    /// The order's rerouting settings and the oversold or closed rows that it may leave, or `None` if it must stay.
     fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<RowSlot>)> {
-        let (rerouting, rows) = (order.active_rerouting(hold)?, || hold.reserved_lines().map(|(row, _)| row));
+        let rerouting = order.active_rerouting(hold)?;
+        let rows = || hold.reserved_lines().map(|(row, _)| row);
         // A silent store may have picked its lines without our knowing.
         let is_silent =
             |row| self.state_of_row(row) != TradingState::Closed && self.is_silent(self.store_of(row));
@@ -147,13 +148,14 @@ impl Inventory {
         self.group(group).unwrap_or_default().iter().filter_map(|store| self.live_store(store)).collect()
     }
 
+    /// The interned number of a store, if it can take rerouted orders: it is open, and its events are not overdue.
     fn live_store(&self, store: &StoreId) -> Option<u32> {
         let number = self.stores.find(store.as_str()).filter(|_| !self.is_silent(store))?;
         (self.store_records.state(number) == TradingState::Open).then_some(number)
     }
 
-    /// Whether a store of `group` may offer a unit of the item of the row `from`. It may if finding out would examine more than
-    /// `most` stores.
+    /// Whether a store of `group` may have a free unit of the item of row `from`. This is only a pre-filter, so it returns true without
+    /// checking if that would examine more than `most` stores.
     pub(in crate::state) fn may_have_target(&self, from: RowSlot, group: &GroupId, most: usize) -> bool {
         let Some(group) = self.groups.get(group) else { return false };
         let (stores, none) = (self.rows.supply().stores(Some(self.rows.get(from).item)), &Units::new());
@@ -163,7 +165,8 @@ impl Inventory {
             || self.members_among(group, stores).filter_map(offer).any(|(_, free)| free > 0)
     }
 
-    /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.
+    /// Ranks the `stores` that have free units of every line of `bundle`. Stores that the order already uses come first, then those with
+    /// the lowest penalty under the group's strategy. Ties keep the order of `stores`.
     fn ranked_targets(
         &self,
         bundle: &[(RowSlot, u64)],
@@ -184,11 +187,11 @@ impl Inventory {
         ranked.into_iter().map(|(_, store)| store).collect()
     }
 
-    /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out the `shared` units
-    /// that its row lacks.
+    /// Plans the moves of `bundle` to the first of `stores` that has all of it. If none does and the bundle is a single line, up to
+    /// `shortage` units are split over the stores in order. A `shortage` of `None` forbids splitting.
     fn moves(
         bundle: &[(RowSlot, u64)],
-        shared: Option<u64>,
+        shortage: Option<u64>,
         stores: &[u32],
         mut offer: impl FnMut(RowSlot, u32) -> Option<(RowSlot, u64)>,
     ) -> Vec<Move> {
@@ -198,10 +201,10 @@ impl Inventory {
             });
             moves.collect::<Option<Vec<_>>>()
         });
-        match (whole, bundle, shared) {
+        match (whole, bundle, shortage) {
             (Some(moves), ..) => moves,
-            (None, &[(row, qty)], Some(shared)) => {
-                let mut missing = qty.min(shared);
+            (None, &[(row, qty)], Some(shortage)) => {
+                let mut missing = qty.min(shortage);
                 let share = |(to, free): (RowSlot, u64)| {
                     let taken = free.min(missing);
                     missing -= taken;
@@ -213,7 +216,8 @@ impl Inventory {
         }
     }
 
-    /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.
+    /// The row in `store` to which units of row `from` could move, and its free units. These include the `overdue` units, and exclude what
+    /// the planned moves (`after` minus `before`) take. `None` if the row is missing, retired, stopped or `from` itself.
     fn offer(
         &self,
         from: RowSlot,
@@ -258,7 +262,7 @@ impl Inventory {
         })
     }
 
-    /// The units that a row cannot supply. A closed store supplies none.
+    /// The units by which a row's shortage exceeds its backorder limit and pre-orders. In a closed store, the result is unlimited.
     fn oversold_by(&self, ix: RowSlot) -> u64 {
         if self.state_of_row(ix) == TradingState::Closed {
             return u64::MAX;

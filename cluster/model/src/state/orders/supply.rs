@@ -1,21 +1,21 @@
-//! Reads the supply index for a group.
+//! Narrows a group of stores with the supply index, which has for each item the stores that have some to sell.
 
 use crate::Inventory;
 use crate::tables::catalog::Components;
 use crate::tables::groups::Group;
 use crate::tables::rows::supply::StoreSet;
 
-/// Sourcing narrows a group if it has this many stores for each that has supply. With more supply, an early store usually has it.
+/// Sourcing narrows a group if it has this many stores for each store with supply. Otherwise a plain scan soon finds one.
 pub const NARROWING_RATIO: usize = 2;
 
 impl Inventory {
-    /// The component that the fewest stores have to sell, or `None` if no store has ever had it.
+    /// The interned number of the kit's component that the fewest stores can sell, or `None` if no store has ever had it.
     pub(crate) fn scarcest_component(&self, kit: &Components) -> Option<u32> {
         let items = kit.iter().map(|(item, _)| self.items.find(item.as_str()));
         items.min_by_key(|&item| self.rows.supply().stores(item).len()).flatten()
     }
 
-    /// The positions in `group` of those of its stores that are among `stores`, in any order. It walks the smaller of the two.
+    /// Intersects `group` with `stores`, and returns positions in the group, in any order. It iterates over the smaller of the two.
     pub(crate) fn members_among(&self, group: &Group, stores: &StoreSet) -> impl Iterator<Item = usize> {
         let (of_set, of_group) =
             if stores.len() < group.stores.len() { (stores.len(), 0) } else { (0, group.stores.len()) };
