@@ -59,7 +59,7 @@ enum RowStatus {
     /// The ledger contains the row's creation.
     Active,
     Retired,
-    /// The row predates the ledger.
+    /// The row's creation has been trimmed from the ledger.
     OlderActive,
     OlderRetired,
     /// See [`ReplayedRow::maybe_gone`].
@@ -114,6 +114,7 @@ impl CompactReplay {
 }
 
 impl RowChecksums {
+    /// Rebuilds a temporary row from `movement`, replays the movement on it, and stores the result as checksums again.
     fn apply(&mut self, movement: &Movement, first: Seq, next_number: &mut Number) -> Result<(), String> {
         let is_new = self.status == RowStatus::Absent || movement.kind == MovementKind::Created;
         let mut replayed = if is_new { ReplayedRow::absent((0, 0)) } else { self.row_before(movement)? };
@@ -124,6 +125,7 @@ impl RowChecksums {
         replayed.apply(movement, first, next_number)?;
         // `replayed` started without a policy and with only the assumed totals, so the rest are those of this movement.
         let ReplayedRow { row, extra, .. } = &replayed;
+        let earlier_totals = if is_new { 0 } else { i64::from(self.totals) - i64::from(assumed) };
         *self = Self {
             last_seq: U56::try_from(row.last_seq).map_err(|error| error.to_string())?,
             status: RowStatus::of(&replayed),
@@ -134,11 +136,7 @@ impl RowChecksums {
             } else {
                 self.policy
             },
-            totals: add_totals(
-                if is_new { 0 } else { i64::from(self.totals) - i64::from(assumed) },
-                row,
-                first,
-            ),
+            totals: add_totals(earlier_totals, row, first),
         };
         Ok(())
     }
@@ -183,7 +181,7 @@ impl RowChecksums {
         Ok(before)
     }
 
-    /// Whether a live row of the state is the one that a ledger from `first` describes.
+    /// Whether a row of the state matches these checksums of a ledger from `first`. For an older row, only balances are compared.
     fn matches(&self, row: &Row, extra: RowExtra, first: Seq) -> bool {
         let has_same_balances = || {
             (self.last_seq.get(), self.balances, self.low_stock_at)
@@ -217,6 +215,7 @@ impl RowStatus {
         }
     }
 
+    /// Sets the flags of `replayed` that this status encodes. It is the inverse of [`Self::of`].
     fn restore(self, replayed: &mut ReplayedRow) {
         replayed.row.removed = self == Self::Absent;
         replayed.row.retired = matches!(self, Self::Retired | Self::OlderRetired | Self::MaybeGone);
@@ -234,6 +233,7 @@ fn balances_checksum(row: &Row, extra: RowExtra) -> u32 {
     checksum([row.available.cast_unsigned(), row.reserved, row.version.get(), extra.committed, extra.blocked])
 }
 
+/// The checksum of the low-stock level and of the other row settings that every movement restates.
 fn low_stock_checksum(extra: RowExtra) -> u32 {
     checksum([
         u64::from(extra.low_stock_at.is_some()),
@@ -262,16 +262,11 @@ impl Frozen {
     /// Like [`Self::audit_from`] from the start of `replay`, which must end at [`Self::last_seq`].
     #[must_use]
     pub fn audit_with_compact(&self, replay: &CompactReplay) -> Audit {
-        self.audit_against(
-            replay.first_seq(),
-            &replay.work,
-            |_, slot| Some(slot.into()),
-            |audit| {
-                self.audit_checksummed_rows(audit, replay);
-            },
-        )
+        let audit_rows = |audit: &mut Audit| self.audit_checksummed_rows(audit, replay);
+        self.audit_against(replay.first_seq(), &replay.work, |_, slot| Some(slot.into()), audit_rows)
     }
 
+    /// Compares each row of the state with its checksums in `replay`, and reports rows that only the ledger has (invariant 4).
     fn audit_checksummed_rows(&self, audit: &mut Audit, replay: &CompactReplay) {
         let first = replay.first_seq();
         let must_exist = |replayed: &RowChecksums| {

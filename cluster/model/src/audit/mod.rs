@@ -1,6 +1,4 @@
-//! Checks the invariants of a frozen state, optionally against a replay of the ledger.
-//!
-//! A node runs the audit on a live cluster, and tests run it after every step.
+//! Checks the invariants of a frozen state, optionally against a replay of the ledger. [`Violation::invariant`] lists their numbers.
 
 pub mod compact;
 mod open_work;
@@ -96,31 +94,32 @@ impl Frozen {
 
     /// Compares each stock row in the state with the row that `replay` rebuilt from the ledger.
     fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
-        let mut met = 0;
+        let mut matched = 0;
         for (ix, row) in RowSlot::all().zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
             let same = match replay.rows.slot_of(store, item).and_then(|place| replay.rows.row(place)) {
                 None => row.last_seq < replay.first_seq().0,
-                Some(told) => {
-                    met += usize::from(!told.maybe_gone);
-                    let told_row = &told.row;
+                Some(replayed) => {
+                    matched += usize::from(!replayed.maybe_gone);
+                    let replayed_row = &replayed.row;
                     let balances = |row: &Row| (row.available, row.reserved, row.version, row.last_seq);
                     let same_sums = || {
-                        told_row.digest(PLACEHOLDER_NAMES)
-                            == Row { number: told_row.number, ..row.clone() }.digest(PLACEHOLDER_NAMES)
+                        replayed_row.digest(PLACEHOLDER_NAMES)
+                            == Row { number: replayed_row.number, ..row.clone() }.digest(PLACEHOLDER_NAMES)
                     };
-                    balances(told_row) == balances(row)
-                        && told.extra == self.extras.get(ix)
-                        && (!told.whole || same_sums())
+                    balances(replayed_row) == balances(row)
+                        && replayed.extra == self.extras.get(ix)
+                        && (!replayed.whole || same_sums())
                 }
             };
             if !same {
                 audit.fault(4, || format!("row {store}/{item} does not match the ledger"));
             }
         }
-        let told = replay.rows.iter().filter(|told| !told.maybe_gone).count();
-        if told != met {
-            audit.fault(4, || format!("{} rows of the ledger are missing from the state", told - met));
+        let expected = replay.rows.iter().filter(|replayed| !replayed.maybe_gone).count();
+        if expected != matched {
+            audit
+                .fault(4, || format!("{} rows of the ledger are missing from the state", expected - matched));
         }
         if replay.first_seq() == Seq(1)
             && replay.stock_digest() != self.sums.stock
@@ -137,7 +136,7 @@ impl Frozen {
         work: &OpenWork,
         slot_of: impl Fn(&Row, RowSlot) -> Option<u32>,
     ) {
-        let mut met = 0;
+        let mut matched = 0;
         for hold in self.holds() {
             // The ledger can also start among the movements that created a hold.
             let is_older =
@@ -145,7 +144,7 @@ impl Frozen {
             for line in hold.lines.iter().filter(|line| line.reserved > 0) {
                 let slot = slot_of(self.rows.get(line.row), line.row);
                 let open = slot.and_then(|slot| work.open.get(&LineKey::of(hold.id, slot)));
-                met += usize::from(open.is_some());
+                matched += usize::from(open.is_some());
                 let same = open.map_or(is_older, |&open| open == line.reserved);
                 if !same {
                     let (id, reserved) = (hold.id, line.reserved);
@@ -153,10 +152,10 @@ impl Frozen {
                 }
             }
         }
-        let told = work.open.len();
-        if told != met {
+        let expected = work.open.len();
+        if expected != matched {
             audit.fault(4, || {
-                format!("{} open hold lines of the ledger are missing from the state", told - met)
+                format!("{} open hold lines of the ledger are missing from the state", expected - matched)
             });
         }
     }
@@ -166,10 +165,11 @@ impl Frozen {
         for (number, item) in (0_u32..).zip(self.items.iter()) {
             let known = (number as usize) < self.item_sums.len();
             let shortfall = if known { self.item_sums.get(number).shortfall } else { 0 };
-            let told = work.shortfalls.get(item).copied().unwrap_or_default();
-            let same = if work.is_trimmed() { told <= shortfall } else { told == shortfall };
+            let replayed = work.shortfalls.get(item).copied().unwrap_or_default();
+            let same = if work.is_trimmed() { replayed <= shortfall } else { replayed == shortfall };
             if !same {
-                audit.fault(4, || format!("item {item}: shortfall is {shortfall}, the ledger has {told}"));
+                audit
+                    .fault(4, || format!("item {item}: shortfall is {shortfall}, the ledger has {replayed}"));
             }
         }
     }
@@ -197,6 +197,8 @@ impl Frozen {
         reserved
     }
 
+    /// Checks that each row's on hand equals its lifetime totals, that its reserved quantity equals its hold lines in `reserved` (sorted by
+    /// slot), and that a removed row is empty.
     fn audit_rows(&self, audit: &mut Audit, mut reserved: &[(RowSlot, u64)]) {
         for (ix, row) in RowSlot::all().zip(self.rows.iter()) {
             audit.rows += u64::from(!row.removed);
@@ -272,6 +274,7 @@ impl Frozen {
         }
     }
 
+    /// Checks that neither dedup table contains an id twice.
     fn audit_keys(&self, audit: &mut Audit) {
         for (name, table) in [("key", &self.keys), ("event", &self.events)] {
             let mut ids: Vec<u128> = table.iter().map(|record| record.id).collect();
@@ -282,19 +285,17 @@ impl Frozen {
         }
     }
 
-    /// Checks that no row counts on more incoming units than it lacks, or than are dated.
+    /// Checks that no row has more pre-ordered units than its shortage, or than its incoming units with an expected date.
     fn audit_preorders(&self, audit: &mut Audit) {
         let mut dated: BTreeMap<RowSlot, u128> = BTreeMap::new();
-        for transfer in
-            self.transfers().filter(|transfer| transfer.is_incoming() && transfer.expected_at().is_some())
-        {
+        let incoming = self.transfers().filter(|transfer| transfer.is_incoming());
+        for transfer in incoming.filter(|transfer| transfer.expected_at().is_some()) {
             *dated.entry(transfer.to).or_default() += u128::from(transfer.in_transit());
         }
         for (ix, extra) in self.extras.iter() {
             let (row, preordered) = (self.rows.get(ix), extra.preordered);
-            if preordered > row.shortage()
-                || u128::from(preordered) > dated.get(&ix).copied().unwrap_or_default()
-            {
+            let incoming = dated.get(&ix).copied().unwrap_or_default();
+            if preordered > row.shortage() || u128::from(preordered) > incoming {
                 audit.fault(2, || {
                     format!(
                         "{}: {preordered} pre-ordered units exceed its shortage or its deliveries",

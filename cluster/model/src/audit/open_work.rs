@@ -79,6 +79,7 @@ impl OpenWork {
         Ok(())
     }
 
+    /// Updates the open hold lines, the orders with committed units and the transfer shortfalls for a movement on the row in `slot`.
     fn replay_movement(&mut self, movement: &Movement, slot: u32) -> Result<(), String> {
         self.replay_hold(movement, slot)?;
         if let (MovementKind::Committed | MovementKind::Reversed, Cause::Hold { order: Some(order), .. }) =
@@ -176,12 +177,14 @@ impl OpenWork {
         self.replay_refund(event)
     }
 
+    /// Whether the refund that `event` names was withdrawn earlier in the ledger.
     fn was_withdrawn(&self, event: &OrderEvent) -> bool {
         let part = event.detail.as_ref().map(|detail| &detail.part);
         let (Some(payment), Some(OrderPart::Refund(refund))) = (&event.payment, part) else { return false };
         self.withdrawn.contains(&(event.order, payment.clone(), Some(refund.clone())))
     }
 
+    /// Updates the sets of due and withdrawn refunds. Fails if `event` contradicts them, as when a refund becomes due twice.
     fn replay_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
         let due = event.payment.clone().map(|payment| (event.order, payment));
         let for_lines = match event.detail.as_ref().map(|detail| &detail.part) {
@@ -191,12 +194,12 @@ impl OpenWork {
             )
             | None => None,
         };
-        let owed = |(order, payment): &(OrderId, PaymentId)| {
+        let refund_key = |(order, payment): &(OrderId, PaymentId)| {
             (*order, payment.clone(), for_lines.clone().map(|(_, id)| id))
         };
         let is_possible = match (event.kind, due) {
             (OrderEventKind::RefundFailed, Some(due)) => {
-                self.withdrawn.insert(owed(&due));
+                self.withdrawn.insert(refund_key(&due));
                 match &for_lines {
                     Some(due) => _ = self.due_for_lines.remove(due) | self.never_due.remove(due),
                     None => _ = self.due.remove(&due),
@@ -204,8 +207,8 @@ impl OpenWork {
                 true
             }
             (OrderEventKind::RefundWithdrawn, Some(due)) => {
-                let was_held = !self.withdrawn.insert(owed(&due));
-                let has_reason = |reason| event.reason.as_ref().is_some_and(|it| it.as_str() == reason);
+                let was_held = !self.withdrawn.insert(refund_key(&due));
+                let has_reason = |reason| event.reason.as_ref().is_some_and(|given| given.as_str() == reason);
                 let was_due = match &for_lines {
                     Some(due) => self.due_for_lines.remove(due),
                     None => self.due.remove(&due),
@@ -217,12 +220,12 @@ impl OpenWork {
                     || self.first > Seq(1)
             }
             (OrderEventKind::LinesRefunded | OrderEventKind::Refunded, Some(due))
-                if self.withdrawn.remove(&owed(&due)) =>
+                if self.withdrawn.remove(&refund_key(&due)) =>
             {
                 true
             }
             (OrderEventKind::LinesCancelled, Some(due)) => {
-                self.withdrawn.remove(&owed(&due));
+                self.withdrawn.remove(&refund_key(&due));
                 for_lines.is_some_and(|due| self.due_for_lines.insert(due))
             }
             (OrderEventKind::LinesRefunded, Some(_)) => {
@@ -234,7 +237,7 @@ impl OpenWork {
                 })
             }
             (OrderEventKind::RefundDue, Some(due)) => {
-                self.withdrawn.remove(&owed(&due));
+                self.withdrawn.remove(&refund_key(&due));
                 self.due.insert(due)
             }
             (OrderEventKind::Refunded, Some(due)) => self.due.remove(&due) || self.first > Seq(1),
@@ -280,7 +283,7 @@ impl OpenWork {
             self.first_hold = Some(hold);
         }
         let (key, qty) = (LineKey::of(hold, slot), movement.qty.unsigned_abs());
-        let now = match (movement.kind, self.open.get(&key).copied()) {
+        let reserved = match (movement.kind, self.open.get(&key).copied()) {
             // A line is reserved on creation or on reacquisition. In both cases nothing of it is open beforehand.
             (MovementKind::Reserved | MovementKind::Blocked, None) => qty,
             (MovementKind::Extended | MovementKind::Committed, Some(open)) if open != qty => {
@@ -318,10 +321,10 @@ impl OpenWork {
             }
             _ => return Err("the hold reserves more than it was granted".to_owned()),
         };
-        if now == 0 {
+        if reserved == 0 {
             self.open.remove(&key);
         } else {
-            self.open.insert(key, now);
+            self.open.insert(key, reserved);
         }
         Ok(())
     }

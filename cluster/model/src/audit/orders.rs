@@ -35,10 +35,11 @@ impl Frozen {
         }
     }
 
-    /// Checks that each cart and order in memory counts against launches under its own owner, and no units that it has given up.
+    /// Checks the counters for launch limits: each basket must have its hold's owner, and count no more units than the hold has.
     pub(super) fn audit_launches(&self, audit: &mut Audit) {
         let records = self.recent.iter().flatten();
-        let baskets = BTreeMap::from_iter(records.filter_map(|it| Some((it.id, it.launch_basket()?))));
+        let baskets =
+            BTreeMap::from_iter(records.filter_map(|record| Some((record.id, record.launch_basket()?))));
         if baskets.is_empty() {
             return;
         }
@@ -70,12 +71,9 @@ impl Frozen {
                 .map(|totals| totals.get(&key).copied().unwrap_or_default());
             (0..found.len()).for_each(|list| unmatched[list] -= usize::from(found[list] > 0));
             let (left, released) = (u128::from(line.confirmed), u128::from(line.released));
-            // An unpaid order only shows what has been sold for it.
-            let left = if order.status == OrderStatus::Placed && !order.tagged.rare.uncovered.is_empty() {
-                0
-            } else {
-                left
-            };
+            // An unpaid order with uncovered goods has confirmed units, but no fulfillment for them.
+            let is_uncovered = order.status == OrderStatus::Placed && !order.tagged.rare.uncovered.is_empty();
+            let left = if is_uncovered { 0 } else { left };
             if (order.is_deferred() && found[0] != left)
                 || found[1] > released
                 || (found[2] > left && !order.tagged.has_early_returns)
@@ -113,9 +111,9 @@ impl Frozen {
         let is_older = |seq: u64| Seq(seq) < first;
         let (mut placed, mut due) = (0, 0);
         for order in self.orders() {
-            let is_told = work.placed.contains(&order.id);
-            placed += usize::from(is_told && order.status == OrderStatus::Placed);
-            if order.status == OrderStatus::Placed && !is_told && !is_older(order.made_seq) {
+            let is_in_ledger = work.placed.contains(&order.id);
+            placed += usize::from(is_in_ledger && order.status == OrderStatus::Placed);
+            if order.status == OrderStatus::Placed && !is_in_ledger && !is_older(order.made_seq) {
                 audit.fault(4, || format!("order {} awaits payment, but the ledger disagrees", order.id));
             }
             for refund in order.refunds().iter().filter(|refund| refund.refunded_seq != Some(refund.seq)) {
@@ -131,9 +129,9 @@ impl Frozen {
                 if order.tagged.withdrawn.contains(&owed) || order.is_suspended(&owed) {
                     continue;
                 }
-                let is_told = work.due.contains(&(order.id, known.payment.id.clone()));
-                due += usize::from(is_told);
-                if !is_told && !is_older(known.seq) {
+                let is_in_ledger = work.due.contains(&(order.id, known.payment.id.clone()));
+                due += usize::from(is_in_ledger);
+                if !is_in_ledger && !is_older(known.seq) {
                     let (id, payment) = (order.id, &known.payment.id);
                     audit.fault(4, || {
                         format!("order {id}: a refund of {payment} is due, but the ledger disagrees")
@@ -142,15 +140,12 @@ impl Frozen {
             }
         }
         let stored = self.orders().flat_map(|order| {
-            order
-                .refunds()
-                .iter()
-                .filter(|refund| {
-                    !order.is_withdrawn(refund)
-                        && !order.is_suspended(&Owed::Refund(refund.id.clone()))
-                        && !order.is_uncaptured(&refund.payment)
-                })
-                .map(|refund| (order.id, refund))
+            let refunds = order.refunds().iter().filter(|refund| {
+                !order.is_withdrawn(refund)
+                    && !order.is_suspended(&Owed::Refund(refund.id.clone()))
+                    && !order.is_uncaptured(&refund.payment)
+            });
+            refunds.map(|refund| (order.id, refund))
         });
         let stored = stored.filter(|(order, refund)| {
             // An older refund may have been released since.
@@ -183,6 +178,7 @@ fn totals<'a>(lines: impl Iterator<Item = &'a Line>) -> BTreeMap<(&'a StoreId, &
     totals
 }
 
+/// The status that the order's hold must have.
 fn status_of_hold(order: &Order) -> HoldStatus {
     match order.status {
         OrderStatus::Placed | OrderStatus::Committed => HoldStatus::Held,
@@ -193,7 +189,8 @@ fn status_of_hold(order: &Order) -> HoldStatus {
     }
 }
 
-/// Whether the order has one accepted payment if it was paid and none otherwise, and has an end time unless it is open.
+/// Whether an order's status fits its payments: it has one final payment if it was paid and none otherwise, with exceptions for revoked
+/// payments and for orders committed before payment. It must also have an end time exactly if it is not open.
 fn is_consistent(order: &Order) -> bool {
     let (progress, paid) = (order.progress(), order.final_payments().count());
     // An order can give back a part of its deposits before it is paid.

@@ -61,11 +61,11 @@ impl Replay {
     /// ledger was trimmed.
     #[must_use]
     pub fn stock_digest(&self) -> u128 {
-        let digest = |told: &ReplayedRow| {
-            let names = rows::names(&told.row, &self.rows.stores, &self.rows.items);
-            told.row.digest(names).wrapping_add(told.extra.digest(names))
+        let digest = |replayed: &ReplayedRow| {
+            let names = rows::names(&replayed.row, &self.rows.stores, &self.rows.items);
+            replayed.row.digest(names).wrapping_add(replayed.extra.digest(names))
         };
-        self.rows.iter().fold(0, |sum, told| sum.wrapping_add(digest(told)))
+        self.rows.iter().fold(0, |sum, replayed| sum.wrapping_add(digest(replayed)))
     }
 
     /// Applies the next ledger record.
@@ -81,12 +81,12 @@ impl Replay {
 impl ReplayedRows {
     /// All rows that exist or may exist.
     pub fn iter(&self) -> impl Iterator<Item = &ReplayedRow> {
-        self.rows.iter().filter(|told| !told.row.removed)
+        self.rows.iter().filter(|replayed| !replayed.row.removed)
     }
 
     /// The row in a slot, or `None` if it was removed.
     pub fn row(&self, place: u32) -> Option<&ReplayedRow> {
-        Some(self.rows.get(place)).filter(|told| !told.row.removed)
+        Some(self.rows.get(place)).filter(|replayed| !replayed.row.removed)
     }
 
     /// The slot of a row, if the row appears in the ledger.

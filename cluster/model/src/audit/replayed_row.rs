@@ -1,7 +1,5 @@
-//! The rules by which a movement changes its stock row, for both kinds of ledger replay.
-//!
-//! They share no code with `commands`, which wrote the movements, except for the row type. An audit that compares the two therefore
-//! finds bugs in either.
+//! They share no code with `commands`, which wrote the movements, except for the row type, so an audit finds bugs in either.
+//! *Stranded* units are those that model version 7 booked onto a removed row.
 
 use crate::collections::u56::{TooLarge, U56};
 use crate::tables::Row;
@@ -16,8 +14,8 @@ pub(super) struct ReplayedRow {
     pub extra: RowExtra,
     /// Whether the ledger contains the row's first movement.
     pub whole: bool,
-    /// Whether the row predates the ledger and its last movement is its only retained `Retired` movement. That movement may have
-    /// retired the row or removed it. The same holds if all of its retained movements may be those of stranded units.
+    /// Whether the trimmed ledger leaves open if the row still exists. A first `Retired` movement retires a row and a second removes it, so
+    /// a single retained one is ambiguous. So are movements that may all be those of stranded units.
     pub maybe_gone: bool,
 }
 
@@ -34,7 +32,8 @@ impl ReplayedRow {
         absent
     }
 
-    /// Applies the row's next movement in a ledger that starts at `first`. A `Created` movement takes `next_number`.
+    /// Validates and applies the row's next movement in a ledger that starts at `first`. A `Created` movement resets the row and takes
+    /// `next_number`. If the row's earlier movements were trimmed, its balances are first derived from this one.
     pub fn apply(&mut self, movement: &Movement, first: Seq, next_number: &mut Number) -> Result<(), String> {
         // Model version 7 can book onto a removed row. The audit of the state reports such units until they are restored.
         let may_be_stranded = matches!(
@@ -63,13 +62,14 @@ impl ReplayedRow {
             self.assume_original(movement);
         }
         let was_retired = self.row.retired;
-        self.track_event(movement)?;
+        self.verify_and_advance(movement)?;
         self.maybe_gone |= may_be_stranded;
         self.row.removed = is_stranded || (movement.kind == MovementKind::Retired && was_retired);
         Ok(())
     }
 
-    /// Gives a row whose totals are unknown the total that a reversal lowers, so that the reversal can be applied.
+    /// If `movement` is a reversal, sets the lifetime total that it lowers to its quantity. This is for rows whose totals are unknown,
+    /// where the subtraction would otherwise underflow.
     pub fn assume_original(&mut self, movement: &Movement) {
         let total = reversed_total(&mut self.row, movement);
         if let (Some(total), Ok(qty)) = (total, movement.qty.unsigned_abs().try_into()) {
@@ -108,7 +108,8 @@ impl ReplayedRow {
         Some(Self { row, extra, whole: false, maybe_gone: false })
     }
 
-    fn track_event(&mut self, movement: &Movement) -> Result<(), String> {
+    /// Checks that `movement` continues the row's chain, applies it, and checks that the result is the balance that it states.
+    fn verify_and_advance(&mut self, movement: &Movement) -> Result<(), String> {
         let row = &mut self.row;
         if movement.prev_seq.0 != row.last_seq || movement.version != row.version.get() + 1 {
             return Err(format!(
@@ -159,7 +160,7 @@ fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) ->
         && (settings(before) == settings(after) || may_change_low_stock_level(movement))
 }
 
-/// The changes to a row's committed and blocked quantities that `movement` can stand for.
+/// The possible changes to a row's (committed, blocked) quantities. A release, for example, does not say which kind it freed.
 pub(super) fn extra_changes(movement: &Movement) -> impl Iterator<Item = (i128, i128)> {
     let signs: &[(i128, i128)] = match movement.kind {
         MovementKind::Committed => &[(1, 0)],
@@ -185,7 +186,7 @@ fn reopened_kind(movement: &Movement) -> Option<MovementKind> {
     movement.reversal().filter(|reversal| reversal.reopened.is_some()).map(|reversal| reversal.kind)
 }
 
-/// The unsigned total that a movement of goods raises.
+/// The row's lifetime total that a movement of this kind increases, if it is one of the unsigned ones.
 fn total_of(row: &mut Row, kind: MovementKind) -> Option<&mut U56> {
     match kind {
         MovementKind::Confirmed | MovementKind::Sold => Some(&mut row.sold),
@@ -196,12 +197,13 @@ fn total_of(row: &mut Row, kind: MovementKind) -> Option<&mut U56> {
     }
 }
 
-/// The unsigned total that a reversal lowers.
+/// The lifetime total that a reversal lowers. `None` for other movements, and if the original was on a row that has been merged.
 fn reversed_total<'a>(row: &'a mut Row, movement: &Movement) -> Option<&'a mut U56> {
     let is_own = movement.tagged().is_none_or(|tagged| !tagged.corrects_merged_row);
     total_of(row, movement.reversal().filter(|_| is_own)?.kind)
 }
 
+/// Whether `movement` may change a row's settings, such as its low-stock level. Any other movement must restate them unchanged.
 pub(super) fn may_change_low_stock_level(movement: &Movement) -> bool {
     matches!(movement.kind, MovementKind::Policy | MovementKind::Retired)
 }

@@ -37,11 +37,12 @@ impl Audit {
         self.violations.first().is_some_and(|first| first.invariant == STRANDED_UNITS)
     }
 
-    /// The invariant under which to report a violation that stranded units would explain.
+    /// Returns [`STRANDED_UNITS`] if the audit has found such units, because they would explain the violation, else `invariant`.
     pub(super) fn stranded_or(&self, invariant: u8) -> u8 {
         if self.has_stranded_units() { STRANDED_UNITS } else { invariant }
     }
 
+    /// Records a violation, unless the report is full.
     pub(super) fn fault(&mut self, invariant: u8, detail: impl FnOnce() -> String) {
         // Stranded units are only a warning for a backup, so they must not crowd out other violations.
         let limit = if invariant == STRANDED_UNITS { MAX_VIOLATIONS / 2 } else { MAX_VIOLATIONS };
