@@ -65,6 +65,7 @@ impl<T> Identified for (Uuid, T) {
 }
 
 impl TableSummary {
+    /// An empty summary with capacity for the tables of `state`.
     fn sized_for(state: &Frozen) -> Self {
         let ids = |count: u64| Vec::with_capacity(usize::try_from(count).unwrap_or_default());
         Self {
@@ -76,11 +77,13 @@ impl TableSummary {
         }
     }
 
+    /// The hashes of a row's store id and item id, which the digests of the records on that row include.
     fn names(&self, at: &Inventory, row: RowSlot) -> RowNames {
         let (store, item) = self.rows[row.index()];
         RowNames { store: at.stores.hash(store), item: at.items.hash(item) }
     }
 
+    /// Checks for duplicate ids, which the `add` methods do not all detect, and returns the accumulated digests.
     fn finish(self) -> Result<Sums, RestoreError> {
         check(are_distinct(self.rows), "a row")?;
         check(are_distinct(self.timed_rows), "a row's timeline record")?;
@@ -90,8 +93,8 @@ impl TableSummary {
     }
 }
 
-// A field that is stored apart from its record is also hashed apart. Setting it therefore changes the digest of a blank record with
-// the same id by as much as that of the real one.
+// Fields that are stored apart from their record are also hashed separately. So setting one on a blank record with the same id changes the
+// digest by as much as on the real record, which need not be kept.
 impl LargeTables for TableSummary {
     fn add_row(&mut self, _hash: u64, row: Row) {
         self.rows.push((row.store, row.item));
@@ -135,6 +138,7 @@ impl LargeTables for TableSummary {
         insert_new(&mut self.transfers, transfer.id.uuid(), false)
     }
 
+    /// Adds the change in digest that `set` causes. It measures that on a blank transfer, because the real one was not kept.
     fn complete_transfer(
         &mut self,
         _: &mut Inventory,
@@ -158,6 +162,7 @@ impl LargeTables for TableSummary {
         insert_new(&mut self.orders, order.id.uuid(), ())
     }
 
+    /// Adds the change in digest that `set` causes. It measures that on a blank order, because the real one was not kept.
     fn complete_order(&mut self, _: &mut Inventory, id: OrderId, set: impl FnOnce(&mut Order)) -> bool {
         let mut blank = Order {
             id,
@@ -210,6 +215,7 @@ fn add(sum: &mut u128, digest: u128) {
     *sum = sum.wrapping_add(digest);
 }
 
+/// Inserts a record, or returns false if its id is already present.
 fn insert_new<T: Clone>(table: &mut Slab<(Uuid, T)>, id: Uuid, value: T) -> bool {
     table.find(id).is_none().then(|| table.insert((id, value))).is_some()
 }

@@ -19,8 +19,8 @@ impl Frozen {
         self.chunks_with(self.header(), batches(self.rows.iter().cloned(), size_of_val, Chunk::Rows))
     }
 
-    /// Like [`Self::chunks`], but it gives up the rows as it encodes them, because the live state copies each shared page that it
-    /// changes. What remains serves only [`Self::check_snapshot`].
+    /// Like [`Self::chunks`], but frees each page of rows once it is encoded, so that the live state need not copy the page on its next
+    /// write. Afterwards this state is only good for [`Self::check_snapshot`].
     pub fn draining_chunks(&mut self) -> impl Iterator<Item = Vec<u8>> + Send + '_ {
         let header = self.header();
         // The check recognises stranded units by their rows.
@@ -29,12 +29,14 @@ impl Frozen {
         self.chunks_with(header, batches(rows.drain(), size_of_val, Chunk::Rows))
     }
 
+    /// Encodes all chunks in their fixed order. The caller supplies the `rows`, so that it can borrow or drain them.
     fn chunks_with<'a>(
         &'a self,
         header: Header,
         rows: Chunks<'a>,
     ) -> impl Iterator<Item = Vec<u8>> + Send + 'a {
         let header = Chunk::Header(Box::new(header));
+        let has_archive = self.clock.model_version >= ARCHIVE_VERSION;
         let hold_bytes = |hold: &Hold| size_of::<Hold>() + hold.lines.len() * size_of::<HoldLine>();
         let order_bytes = |order: &Order| size_of::<Order>() + size_of_val(&order.payments[..]);
         let subscription_bytes =
@@ -56,13 +58,9 @@ impl Frozen {
             batches(self.api_keys.iter().cloned(), ApiKey::bytes, Chunk::ApiKeys),
             batches(self.timeline.rows(), size_of_val, Chunk::RowTimes),
             batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges),
-            Box::new(self.timeline.horizon().map(Chunk::Horizon).into_iter()),
+            optional(self.timeline.horizon().map(Chunk::Horizon)),
             self.detail_chunks(),
-            Box::new(
-                (self.clock.model_version >= ARCHIVE_VERSION)
-                    .then_some(Chunk::Archive(self.config.retention, self.archive))
-                    .into_iter(),
-            ),
+            optional(has_archive.then_some(Chunk::Archive(self.config.retention, self.archive))),
             batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail),
             self.version_7_chunks(),
             self.tagged_chunks(),
@@ -72,6 +70,7 @@ impl Frozen {
         .map(|chunk| codec::encode(&chunk))
     }
 
+    /// The chunks for the fields and records of model versions 8 and 9. Fields at their default are omitted.
     fn tagged_chunks(&self) -> Chunks<'_> {
         let orders = self.orders().filter_map(|order| Some((order.id, order.tagged.if_any()?.clone())));
         let transfers = self.transfers().filter_map(|it| Some((it.id, it.tagged.if_any()?.clone())));
@@ -82,6 +81,9 @@ impl Frozen {
             self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.tagged.if_any()?.clone())));
         let strategies =
             self.groups.iter().filter_map(|(id, group)| Some((id.clone(), group.strategy.unless_default()?)));
+        let causes = self.letters().filter_map(|letter| Some((letter.id, letter.cause.clone()?)));
+        let stores = self.store_records.iter().map(|(id, record)| (id.clone(), record.clone()));
+        let stopped = self.extras.iter().filter(|(_, extra)| extra.sale_stopped).map(|(row, _)| row);
         in_turn([
             batches(orders, encoded_bytes, Chunk::TaggedOrders),
             batches(transfers, encoded_bytes, Chunk::TaggedTransfers),
@@ -92,28 +94,15 @@ impl Frozen {
             batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::RankingBuffers),
             batches(strategies, encoded_bytes, Chunk::GroupStrategies),
             batches(keys, encoded_bytes, Chunk::TaggedKeys),
-            batches(
-                self.letters().filter_map(|letter| Some((letter.id, letter.cause.clone()?))),
-                encoded_bytes,
-                Chunk::LetterCauses,
-            ),
+            batches(causes, encoded_bytes, Chunk::LetterCauses),
             batches(self.agreements.iter().cloned(), Agreement::size_bytes, Chunk::Agreements),
-            batches(
-                self.store_records.iter().map(|(id, it)| (id.clone(), it.clone())),
-                encoded_bytes,
-                Chunk::StoreRecords,
-            ),
-            batches(
-                self.extras.iter().filter(|(_, it)| it.sale_stopped).map(|(row, _)| row),
-                size_of_val,
-                Chunk::StoppedRows,
-            ),
-            Box::new(
-                self.config.retention.require_known_stores.then_some(Chunk::RequireKnownStores).into_iter(),
-            ),
+            batches(stores, encoded_bytes, Chunk::StoreRecords),
+            batches(stopped, size_of_val, Chunk::StoppedRows),
+            optional(self.config.retention.require_known_stores.then_some(Chunk::RequireKnownStores)),
         ])
     }
 
+    /// The chunks for the fields and tables that model version 7 adds. Fields at their default are omitted.
     fn version_7_chunks(&self) -> Chunks<'_> {
         let orders = self.orders().filter_map(|order| Some((order.id, order.extension.as_deref()?.clone())));
         let transfers = self.transfers().filter_map(|transfer| Some((transfer.id, transfer.extension()?)));
@@ -140,11 +129,8 @@ impl Frozen {
             batches(monitors, encoded_bytes, Chunk::Monitors),
             batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes),
             batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers),
-            Box::new(
-                Some(self.config.retention.unpaid_order_ms)
-                    .filter(|&ms| ms > 0)
-                    .map(Chunk::DefaultOrderTtl)
-                    .into_iter(),
+            optional(
+                Some(self.config.retention.unpaid_order_ms).filter(|&ms| ms > 0).map(Chunk::DefaultOrderTtl),
             ),
         ])
     }
@@ -154,13 +140,11 @@ impl Frozen {
         let forced = self.holds().filter(|hold| hold.is_forced).map(|hold| hold.id);
         let subscriptions = self.subscriptions().filter(|known| known.order_events).map(|known| known.id);
         in_turn([
-            Box::new(raise.map(Chunk::Version10After).into_iter()),
+            optional(raise.map(Chunk::Version10After)),
             batches(forced, size_of_val, Chunk::ForcedHolds),
             batches(subscriptions, size_of_val, Chunk::OrderSubscriptions),
-            Box::new(
-                (!self.config.retention.receipt_notices).then_some(Chunk::ReceiptNoticesOff).into_iter(),
-            ),
-            Box::new(self.clock.dropped_notices.map(Chunk::DroppedNotices).into_iter()),
+            optional((!self.config.retention.receipt_notices).then_some(Chunk::ReceiptNoticesOff)),
+            optional(self.clock.dropped_notices.map(Chunk::DroppedNotices)),
         ])
     }
 
@@ -169,7 +153,7 @@ impl Frozen {
         let ttl_ms = Some(self.config.retention.hold_ms).filter(|&ms| ms > 0);
         in_turn([
             batches(terms.filter(|(_, terms)| *terms != HoldTerms::default()), size_of_val, Chunk::HoldTerms),
-            Box::new(ttl_ms.map(Chunk::DefaultHoldTtl).into_iter()),
+            optional(ttl_ms.map(Chunk::DefaultHoldTtl)),
         ])
     }
 
@@ -179,10 +163,8 @@ impl Frozen {
         let orders = self.orders().filter_map(|order| Some((order.id, order.detail.as_deref()?.clone())));
         let transfers =
             self.transfers().filter_map(|transfer| Some((transfer.id, transfer.detail.as_deref()?.clone())));
-        let signals = self
-            .subscriptions()
-            .filter(|known| !known.signals.is_empty())
-            .map(|known| (known.id, known.signals));
+        let with_signals = self.subscriptions().filter(|known| !known.signals.is_empty());
+        let signals = with_signals.map(|known| (known.id, known.signals));
         let groups = self.groups.iter().map(|(id, group)| group.view(id));
         in_turn([
             batches(self.extras.iter(), size_of_val, Chunk::RowExtras),
@@ -214,6 +196,7 @@ impl Frozen {
     }
 }
 
+/// Uses the chunk without tagged fields if no entry has any, so that earlier releases can read it.
 fn catalog_chunk(entries: Vec<(Result<CatalogItem, ItemId>, TaggedItem)>) -> Chunk {
     if entries.iter().any(|(_, tags)| tags.if_any().is_some()) {
         Chunk::TaggedCatalog(entries)
@@ -228,6 +211,10 @@ fn encoded_bytes<T: Serialize>(record: &T) -> usize {
 
 /// Boxed, because the optimiser is very slow on a chain of forty iterators.
 type Chunks<'a> = Box<dyn Iterator<Item = Chunk> + Send + 'a>;
+
+fn optional<'a>(chunk: Option<Chunk>) -> Chunks<'a> {
+    Box::new(chunk.into_iter())
+}
 
 fn in_turn<'a, const N: usize>(parts: [Chunks<'a>; N]) -> Chunks<'a> {
     Box::new(parts.into_iter().flatten())

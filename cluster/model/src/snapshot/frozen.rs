@@ -8,11 +8,11 @@ use std::sync::{Arc, OnceLock};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::dedup::DedupTable;
-use crate::tables::agreements::Agreements;
-use crate::tables::api_keys::ApiKeyMap;
+use crate::tables::agreements::{Agreement, Agreements};
+use crate::tables::api_keys::{ApiKey, ApiKeyMap};
 use crate::tables::archive_tail::ArchiveMarks;
 use crate::tables::catalog::revisions::RevisionPages;
-use crate::tables::catalog::{CatalogPages, labels_digest, revisions};
+use crate::tables::catalog::{CatalogEntry, CatalogPages, labels_digest, revisions};
 use crate::tables::clock::Clock;
 use crate::tables::digest::Sums;
 use crate::tables::groups::Groups;
@@ -65,7 +65,7 @@ pub struct Frozen {
     pub(crate) recent: Paged<Option<Recent>>,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
-    /// Built on first use, because most readers need neither.
+    /// Built on first use, because most readers do not need them.
     lookups: Arc<OnceLock<Lookups>>,
     pub(crate) sums: Sums,
     digest: Digest,
@@ -129,6 +129,7 @@ impl Frozen {
         self.blocks.iter().flatten()
     }
 
+    /// Indexes the incoming transfers by row and the block reasons by hold, on the first call.
     fn lookups(&self) -> &Lookups {
         self.lookups.get_or_init(|| {
             let mut lookups = Lookups::default();
@@ -267,13 +268,13 @@ impl Frozen {
     /// those without one come last. This scans every hold.
     #[must_use]
     pub fn holds_on(&self, row: &RowKey, limit: usize) -> (Vec<HoldId>, u64) {
-        let is_it = |place: RowSlot| {
-            let row_there = self.rows.get(place);
-            !row_there.removed
-                && self.stores.text(row_there.store) == &row.store
-                && self.items.text(row_there.item) == &row.item
+        let is_wanted = |place: RowSlot| {
+            let candidate = self.rows.get(place);
+            !candidate.removed
+                && self.stores.text(candidate.store) == &row.store
+                && self.items.text(candidate.item) == &row.item
         };
-        let reserves = |hold: &&Hold| hold.reserved_lines().any(|(place, _)| is_it(place));
+        let reserves = |hold: &&Hold| hold.reserved_lines().any(|(place, _)| is_wanted(place));
         let mut found: Vec<&Hold> = self.holds().filter(reserves).collect();
         found.sort_by_key(|hold| (hold.deadline().is_none(), hold.deadline(), hold.made_seq));
         (found.iter().take(limit).map(|hold| hold.id).collect(), found.len() as u64)
@@ -286,72 +287,38 @@ impl Frozen {
         self.recomputed_with(Sums { stock: digests.fold(0, u128::wrapping_add), ..Sums::default() })
     }
 
-    /// Like [`Self::recomputed`], given the `sums` of the rows and of any records that this copy lacks.
+    /// Adds the digests of all records except the rows to `sums`, which has those of the rows and of any records not in this copy.
     pub(super) fn recomputed_with(&self, mut sums: Sums) -> Sums {
-        let add = |sum: &mut u128, digest: u128| *sum = sum.wrapping_add(digest);
+        fn add(sum: &mut u128, digests: impl IntoIterator<Item = u128>) {
+            *sum = digests.into_iter().fold(*sum, u128::wrapping_add);
+        }
         let names = |row: RowSlot| rows::names(self.rows.get(row), &self.stores, &self.items);
-        for hold in self.holds() {
-            add(&mut sums.holds, hold.digest(names));
-        }
-        for transfer in self.transfers() {
-            add(&mut sums.transfers, transfer.digest(names));
-        }
-        for (item, item_sums) in self.item_sums() {
-            add(&mut sums.transfers, item_sums.digest(self.items.hash(item)));
-        }
-        for order in self.orders() {
-            add(&mut sums.orders, order.digest());
-        }
-        for subscription in self.subscriptions() {
-            add(&mut sums.registry, subscription.digest());
-        }
-        for letter in self.letters() {
-            add(&mut sums.registry, letter.digest());
-        }
-        for key in self.api_keys.iter() {
-            add(&mut sums.registry, key.digest());
-        }
-        for key in self.keys.iter() {
-            add(&mut sums.keys, key.digest(DigestKind::Key));
-        }
-        for event in self.events.iter() {
-            add(&mut sums.keys, event.digest(DigestKind::Event));
-        }
-        add(&mut sums.keys, self.timeline.digest(names));
-        for agreement in self.agreements.iter() {
-            add(&mut sums.keys, agreement.digest());
-        }
-        for (row, extra) in self.extras.iter() {
-            add(&mut sums.stock, extra.digest(names(row)));
-        }
-        for record in &self.archive_tail {
-            add(&mut sums.keys, archive_tail::digest(record));
-        }
-        for record in self.recent.iter().flatten() {
-            add(&mut sums.keys, record.digest());
-        }
-        for block in self.blocks() {
-            add(&mut sums.holds, block.digest());
-        }
-        add(&mut sums.registry, labels_digest(&self.scale_labels));
-        for entry in self.catalog.iter() {
-            add(&mut sums.registry, entry.digest());
-        }
-        for (slot, &revision) in (0..).zip(self.catalog_revisions.iter()) {
-            add(&mut sums.registry, revisions::digest(slot, revision));
-        }
-        for (id, record) in self.stocktake_records() {
-            add(&mut sums.registry, record.digest(id));
-        }
-        for (store, monitor) in self.monitors.iter() {
-            add(&mut sums.registry, monitor.digest(store));
-        }
-        for (store, record) in self.store_records.iter() {
-            add(&mut sums.registry, store_records::digest(store, record));
-        }
-        for (id, group) in self.groups.iter() {
-            add(&mut sums.registry, group.digest(id));
-        }
+        add(&mut sums.holds, self.holds().map(|hold| hold.digest(names)));
+        add(&mut sums.transfers, self.transfers().map(|transfer| transfer.digest(names)));
+        add(&mut sums.transfers, self.item_sums().map(|(item, totals)| totals.digest(self.items.hash(item))));
+        add(&mut sums.orders, self.orders().map(Order::digest));
+        add(&mut sums.registry, self.subscriptions().map(Subscription::digest));
+        add(&mut sums.registry, self.letters().map(DeadLetter::digest));
+        add(&mut sums.registry, self.api_keys.iter().map(ApiKey::digest));
+        add(&mut sums.keys, self.keys.iter().map(|key| key.digest(DigestKind::Key)));
+        add(&mut sums.keys, self.events.iter().map(|event| event.digest(DigestKind::Event)));
+        add(&mut sums.keys, [self.timeline.digest(names)]);
+        add(&mut sums.keys, self.agreements.iter().map(Agreement::digest));
+        add(&mut sums.stock, self.extras.iter().map(|(row, extra)| extra.digest(names(row))));
+        add(&mut sums.keys, self.archive_tail.iter().map(archive_tail::digest));
+        add(&mut sums.keys, self.recent.iter().flatten().map(Recent::digest));
+        add(&mut sums.holds, self.blocks().map(BlockReason::digest));
+        add(&mut sums.registry, [labels_digest(&self.scale_labels)]);
+        add(&mut sums.registry, self.catalog.iter().map(CatalogEntry::digest));
+        let slots = (0..).zip(self.catalog_revisions.iter());
+        add(&mut sums.registry, slots.map(|(slot, &revision)| revisions::digest(slot, revision)));
+        add(&mut sums.registry, self.stocktake_records().map(|(id, record)| record.digest(id)));
+        add(&mut sums.registry, self.monitors.iter().map(|(store, monitor)| monitor.digest(store)));
+        add(
+            &mut sums.registry,
+            self.store_records.iter().map(|(store, record)| store_records::digest(store, record)),
+        );
+        add(&mut sums.registry, self.groups.iter().map(|(id, group)| group.digest(id)));
         sums
     }
 }

@@ -38,12 +38,8 @@ impl FrozenStore {
         slots.into_iter().map(move |slot| {
             let row = rows.get(slot);
             let item = items.text(row.item);
-            rows::view(
-                row,
-                RowKey { store: store.clone(), item: item.clone() },
-                extras.get(slot),
-                incoming(item),
-            )
+            let key = RowKey { store: store.clone(), item: item.clone() };
+            rows::view(row, key, extras.get(slot), incoming(item))
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Where the restorer puts the records of the tables that make up most of a state. A load keeps them, and a check only sums them up.
+//! Where the restorer puts the records of the largest tables. A load keeps them, and a check keeps only their ids and digests.
 
 use crate::dedup::{DedupRecord, DedupTable};
 use crate::tables::catalog::EntryContent;
@@ -124,6 +124,7 @@ impl LargeTables for FullTables {
     }
 }
 
+/// Appends a record, or returns false if its id is already present.
 fn push_new(table: &mut DedupTable, record: DedupRecord) -> bool {
     table.find(record.id).is_none().then(|| table.push(record)).is_some()
 }

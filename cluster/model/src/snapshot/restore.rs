@@ -100,48 +100,35 @@ impl<T: LargeTables> Restorer<T> {
         Ok((header, loading))
     }
 
+    /// Validates and loads one chunk. A chunk either adds records, or sets fields on records that an earlier chunk has added.
     fn load_piece(&mut self, Piece { chunk, hashes }: Piece) -> RestoreResult {
         match chunk {
             Chunk::Header(_) => Err(corrupt("it has two headers")),
-            Chunk::Stores(mut stores) => stores.drain(..).try_for_each(|store| self.load_store(&store)),
-            Chunk::Items(mut items) => items.drain(..).try_for_each(|item| self.load_item(&item)),
+            Chunk::Stores(stores) => stores.iter().try_for_each(|store| self.load_store(store)),
+            Chunk::Items(items) => items.iter().try_for_each(|item| self.load_item(item)),
             Chunk::Rows(rows) => self.load_rows(rows, hashes),
-            Chunk::Holds(mut holds) => holds.drain(..).try_for_each(|hold| self.load_hold(hold)),
-            Chunk::Transfers(mut transfers) => {
-                transfers.drain(..).try_for_each(|transfer| self.load_transfer(transfer))
-            }
-            Chunk::ItemSums(mut sums) => {
-                sums.drain(..).try_for_each(|(item, sums)| self.load_sums(item, sums))
-            }
-            Chunk::Orders(mut orders) => orders.drain(..).try_for_each(|order| self.load_order(order)),
-            Chunk::Subscriptions(mut subscriptions) => {
-                subscriptions.drain(..).try_for_each(|subscription| self.load_subscription(subscription))
-            }
-            Chunk::DeadLetters(mut letters) => {
-                letters.drain(..).try_for_each(|letter| self.load_letter(letter))
-            }
-            Chunk::Keys(mut keys) => {
+            Chunk::Holds(holds) => holds.into_iter().try_for_each(|hold| self.load_hold(hold)),
+            Chunk::Transfers(all) => all.into_iter().try_for_each(|transfer| self.load_transfer(transfer)),
+            Chunk::ItemSums(all) => all.into_iter().try_for_each(|(item, sums)| self.load_sums(item, sums)),
+            Chunk::Orders(orders) => orders.into_iter().try_for_each(|order| self.load_order(order)),
+            Chunk::Subscriptions(all) => all.into_iter().try_for_each(|one| self.load_subscription(one)),
+            Chunk::DeadLetters(all) => all.into_iter().try_for_each(|letter| self.load_letter(letter)),
+            Chunk::Keys(keys) => {
                 self.counts.keys += keys.len() as u64;
-                check(
-                    keys.drain(..).all(|key| self.tables.add_key(&mut self.inventory, key)),
-                    "a dedup record",
-                )
+                let are_new = keys.into_iter().all(|key| self.tables.add_key(&mut self.inventory, key));
+                check(are_new, "a dedup record")
             }
-            Chunk::Events(mut events) => {
+            Chunk::Events(events) => {
                 self.counts.events += events.len() as u64;
-                check(
-                    events.drain(..).all(|event| self.tables.add_event(&mut self.inventory, event)),
-                    "a dedup record",
-                )
+                let are_new =
+                    events.into_iter().all(|event| self.tables.add_event(&mut self.inventory, event));
+                check(are_new, "a dedup record")
             }
-            Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.load_api_key(key)),
+            Chunk::ApiKeys(keys) => keys.into_iter().try_for_each(|key| self.load_api_key(key)),
             Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
-                check(
-                    u64::from(row) < self.counts.rows
-                        && times != RowTimes::default()
-                        && self.tables.add_row_times(&mut self.inventory, row, times),
-                    "a row's timeline record",
-                )
+                let is_valid = u64::from(row) < self.counts.rows && times != RowTimes::default();
+                let is_added = is_valid && self.tables.add_row_times(&mut self.inventory, row, times);
+                check(is_added, "a row's timeline record")
             }),
             Chunk::StatedChanges(changes) => changes.into_iter().try_for_each(|change| {
                 check(self.inventory.timeline.restore_change(change), "a timeline change")
@@ -189,28 +176,21 @@ impl<T: LargeTables> Restorer<T> {
                 let set = |order: &mut Order| order.extension = Some(Box::new(extension));
                 check(self.tables.complete_order(&mut self.inventory, id, set), "an order's extension")
             }),
-            Chunk::TransferExtensions(extensions) => {
-                extensions.into_iter().try_for_each(|(id, extension)| {
-                    let set = |transfer: &mut Transfer| {
-                        let detail = transfer.detail.get_or_insert_default();
-                        (detail.blocked, detail.excess) = extension;
-                    };
-                    check(
-                        self.tables.complete_transfer(&mut self.inventory, id, set),
-                        "a transfer's extension",
-                    )
-                })
-            }
+            Chunk::TransferExtensions(all) => all.into_iter().try_for_each(|(id, extension)| {
+                let set = |transfer: &mut Transfer| {
+                    let detail = transfer.detail.get_or_insert_default();
+                    (detail.blocked, detail.excess) = extension;
+                };
+                check(self.tables.complete_transfer(&mut self.inventory, id, set), "a transfer's extension")
+            }),
             Chunk::TaggedOrders(orders) => orders.into_iter().try_for_each(|(id, tagged)| {
                 let set = |order: &mut Order| order.tagged = tagged;
                 check(self.tables.complete_order(&mut self.inventory, id, set), "an order's tagged fields")
             }),
             Chunk::TaggedTransfers(transfers) => transfers.into_iter().try_for_each(|(id, tagged)| {
                 let set = |transfer: &mut Transfer| transfer.tagged = tagged;
-                check(
-                    self.tables.complete_transfer(&mut self.inventory, id, set),
-                    "a transfer's tagged fields",
-                )
+                let exists = self.tables.complete_transfer(&mut self.inventory, id, set);
+                check(exists, "a transfer's tagged fields")
             }),
             Chunk::Recent(records) => records.into_iter().try_for_each(|record| {
                 check(self.inventory.recent.set(record.id, Some(record)).is_none(), "a recent record")
@@ -264,10 +244,8 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::StoreRecords(records) => records.into_iter().try_for_each(|(store, record)| {
                 let number =
                     self.inventory.stores.find(store.as_str()).ok_or_else(|| invalid("a store's record"))?;
-                check(
-                    self.inventory.store_records.set(&store, number, Some(record)).is_none(),
-                    "a store's record",
-                )
+                let previous = self.inventory.store_records.set(&store, number, Some(record));
+                check(previous.is_none(), "a store's record")
             }),
             Chunk::RequireKnownStores => {
                 self.inventory.config.retention.require_known_stores = true;
@@ -328,10 +306,8 @@ impl<T: LargeTables> Restorer<T> {
             }),
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|view| {
                 let group = Group::of(&view);
-                check(
-                    Arc::make_mut(&mut self.inventory.groups).insert(view.group, group).is_none(),
-                    "a group",
-                )
+                let previous = Arc::make_mut(&mut self.inventory.groups).insert(view.group, group);
+                check(previous.is_none(), "a group")
             }),
             Chunk::GroupStrategies(groups) => groups.into_iter().try_for_each(|(id, strategy)| {
                 let group = Arc::make_mut(&mut self.inventory.groups).get_mut(&id);
@@ -341,6 +317,7 @@ impl<T: LargeTables> Restorer<T> {
         }
     }
 
+    /// Loads a catalog entry. `Err` is a deleted entry, of which only the id and the tagged fields remain.
     fn load_catalog_entry(
         &mut self,
         entry: Result<CatalogItem, ItemId>,
@@ -356,18 +333,21 @@ impl<T: LargeTables> Restorer<T> {
         check(is_added, "a catalog entry")
     }
 
+    /// Sets the fields of a loaded row that are stored outside the row table, such as its committed and blocked quantities.
     fn load_extra(&mut self, row: RowSlot, extra: RowExtra) -> RestoreResult {
         check(u64::from(row) < self.counts.rows, "a row's additional fields")?;
         self.inventory.extras.set(row, extra);
         Ok(())
     }
 
+    /// Sets the kind of a loaded hold. Holds are decoded as reservations, so any other kind means that it is set twice.
     fn load_kind(&mut self, hold: HoldId, kind: HoldKind) -> RestoreResult {
         let is_unset =
             self.tables.hold(&self.inventory, hold).is_some_and(|hold| hold.kind == HoldKind::Reservation);
         check(is_unset && self.tables.complete_hold(&mut self.inventory, hold, kind), "a hold's kind")
     }
 
+    /// Interns a store id. It must get the next number, because rows refer to stores by their position in the snapshot.
     fn load_store(&mut self, store: &StoreId) -> RestoreResult {
         check(u64::from(self.inventory.intern_store(store)) == self.counts.stores, "a store")?;
         self.counts.stores += 1;
@@ -380,6 +360,7 @@ impl<T: LargeTables> Restorer<T> {
         Ok(())
     }
 
+    /// Loads a chunk of rows, hashing them unless `hashes` is given. Rows with a shortage are queued for the oversold index.
     fn load_rows(&mut self, rows: Vec<Row>, hashes: Option<RowHashes>) -> RestoreResult {
         let Inventory { stores, items, .. } = &self.inventory;
         let is_known = |row: &Row| (row.store as usize) < stores.len() && (row.item as usize) < items.len();
@@ -398,8 +379,8 @@ impl<T: LargeTables> Restorer<T> {
 
     fn load_hold(&mut self, hold: Hold) -> RestoreResult {
         let rows = self.counts.rows;
-        let whole = hold.lines.iter().all(|line| line.is_consistent() && u64::from(line.row) < rows);
-        check(whole && self.tables.add_hold(&mut self.inventory, hold), "a hold")?;
+        let is_valid = hold.lines.iter().all(|line| line.is_consistent() && u64::from(line.row) < rows);
+        check(is_valid && self.tables.add_hold(&mut self.inventory, hold), "a hold")?;
         self.counts.holds += 1;
         Ok(())
     }
@@ -420,8 +401,7 @@ impl<T: LargeTables> Restorer<T> {
         Ok(())
     }
 
-    /// Restores one order. Holds precede orders in a snapshot, so the order's hold must already be loaded and must belong to the
-    /// order.
+    /// Loads an order. Holds precede orders in a snapshot, so its hold must be loaded already and must belong to it.
     fn load_order(&mut self, order: Order) -> RestoreResult {
         let at = &mut self.inventory;
         let has_hold =
@@ -458,6 +438,7 @@ impl<T: LargeTables> Restorer<T> {
 }
 
 impl Restorer<FullTables> {
+    /// Installs the rows, verifies the digest, and rebuilds the indexes that a snapshot does not store.
     fn finish(mut self, header: &Header) -> Result<Inventory, RestoreError> {
         self.inventory.rows = self.tables.rows.finish().ok_or_else(|| invalid("a row"))?;
         let frozen = self.inventory.freeze();
@@ -480,8 +461,9 @@ pub(super) fn check_digest(state: &Frozen, recomputed: Sums, header: &Header) ->
     Ok(())
 }
 
-pub(super) fn check(possible: bool, what: &str) -> RestoreResult {
-    if possible { Ok(()) } else { Err(invalid(what)) }
+/// Fails with "`what` is invalid or duplicated" unless `is_valid`.
+pub(super) fn check(is_valid: bool, what: &str) -> RestoreResult {
+    if is_valid { Ok(()) } else { Err(invalid(what)) }
 }
 
 pub(super) fn invalid(what: &str) -> RestoreError {

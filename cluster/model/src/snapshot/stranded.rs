@@ -1,4 +1,4 @@
-//! Recognises a state in which model version 7 has booked units onto a removed row. `commands/repair.rs` describes the fault.
+//! Recognises a state with *stranded* units, which model version 7 has booked onto a removed row. Raising the version restores them.
 
 use crate::tables::digest::Sums;
 use crate::tables::transfers::unbalanced_items;
@@ -14,8 +14,8 @@ impl Frozen {
         }
     }
 
-    /// Whether the state's digest is the one that its records give, or differs only through stranded units. Such a state must load
-    /// as it is, because members of the previous release have the same digest.
+    /// Whether the stored digest equals the `recomputed` one, or differs only in its stock part because of stranded units. Such a state
+    /// must load unchanged, because members on the previous release have the same digest.
     pub(crate) fn explains(&self, recomputed: Sums) -> bool {
         recomputed == self.sums
             || (Sums { stock: self.sums.stock, ..recomputed } == self.sums && self.has_stranded_units())
