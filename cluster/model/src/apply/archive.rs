@@ -29,9 +29,9 @@ enum Evictable {
 }
 
 impl Inventory {
-    /// Drops the covered records from the archive tail, and attaches the found ones to `step`. Returns false, and changes nothing,
-    /// if the look-up cannot have seen every record that is no longer in the tail, or has a corrupt record. Ignoring that record
-    /// would let its id take effect again.
+    /// Accepts the leader's archive look-up for an entry: drops the records that it covers from the in-memory tail, and attaches the found
+    /// ones to `step`. Returns false and changes nothing if the look-up may have missed a record that has left the tail, or contains a
+    /// corrupt one. Ignoring such a record would let a retry take effect twice.
     pub(super) fn accept_lookup(&mut self, step: &mut Step, lookup: Option<&ArchiveLookup>) -> bool {
         let (bounds, covered) = (self.archive.bounds(), lookup.map_or(Seq(0), |lookup| lookup.covered));
         if covered < bounds.covered || covered > bounds.last {
@@ -72,8 +72,11 @@ impl Inventory {
         }
     }
 
+    /// Picks the record to archive next: an unpaid order if those exceed their memory budget, otherwise the oldest record that is past its
+    /// retention window or over a memory limit.
     fn next_to_evict(&self) -> Option<Evictable> {
-        let (config, (unpaid_bytes, unpaid_limit)) = (&self.config, self.unpaid_orders_bytes());
+        let config = &self.config;
+        let (unpaid_bytes, unpaid_limit) = self.unpaid_orders_bytes();
         if unpaid_bytes > unpaid_limit {
             return self.orders.unpaid.next_to_evict().map(Evictable::Order);
         }
@@ -98,8 +101,8 @@ impl Inventory {
         candidates.into_iter().flatten().min_by_key(|&(at, _)| at).map(|(_, evictable)| evictable)
     }
 
-    /// Removes a record from its table. Returns `None` for a key that is past its window, which is not worth archiving, and for an
-    /// order that stays.
+    /// Removes a record from its table and returns it for the archive. Returns `None` for an expired key, which is dropped, and for an
+    /// unpaid order that stays in memory.
     fn take_out(&mut self, evictable: Evictable) -> Option<Body> {
         Some(match evictable {
             Evictable::Key => {
@@ -122,7 +125,8 @@ impl Inventory {
         })
     }
 
-    /// Keeps an order whose payment is due in memory, where the list of those finds it. Returns false if it was kept already.
+    /// Exempts an ended order from archiving if its goods have left unpaid, so that the list of payments due still finds it. Returns
+    /// whether it did. An order that is exempt already is being evicted for lack of memory, so the result is then false.
     fn keep_if_unpaid(&mut self, ix: OrderSlot) -> bool {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         let is_kept =
@@ -133,22 +137,20 @@ impl Inventory {
         true
     }
 
-    /// Puts the archived holds, orders and transfers that `requests` need back into their tables.
+    /// Restores to their tables the archived holds, orders and transfers that `requests` need, including those that the stored response to
+    /// a retry shows. They come from the archive tail or from the leader's look-up in `step`.
     pub(super) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
         let bounds = self.archive.bounds();
         if bounds.covered == bounds.last && step.found.is_empty() {
             return;
         }
         for request in requests {
-            let shown = request.key.and_then(|key| match self.keys.find(key.id) {
+            let key_target = request.key.and_then(|key| match self.keys.find(key.id) {
                 Some(record) => record.outcome.refers_to(),
                 None => self.archived_key(step, key.id)?.outcome.refers_to(),
             });
-            for id in self
-                .needed_records(&request.command)
-                .chain(shown)
-                .chain(self.marked_documents(step, &request.command))
-            {
+            let needed = self.needed_records(&request.command).chain(key_target);
+            for id in needed.chain(self.marked_documents(step, &request.command)) {
                 if !self.archive.is_newer_than_all(id)
                     && !self.is_in_tables(id)
                     && let Some(body) = self.archived(step, id)
@@ -159,15 +161,14 @@ impl Inventory {
         }
     }
 
-    /// The documents with which the reports are filed that a void or a reversal takes back.
+    /// For a void or a reversal, the orders, transfers and blocks on which the original was recorded, according to its markers.
     #[inline]
     pub(super) fn marked_documents(&self, step: &Step, command: &Command) -> Vec<ArchiveId> {
-        self.document_markers(command)
-            .into_iter()
-            .filter_map(|marker| self.marked_document(step, marker))
-            .collect()
+        let markers = self.document_markers(command);
+        markers.into_iter().filter_map(|marker| self.marked_document(step, marker)).collect()
     }
 
+    /// Reinserts an archived hold, order or transfer into its table, unless it is there already. Keys and events stay archived.
     fn put_back(&mut self, body: Body) {
         match body {
             Body::Hold(stored) if self.holds.find(stored.hold.id).is_none() => self.put_back_hold(stored),
@@ -193,14 +194,12 @@ impl Inventory {
         self.add_hold(hold);
     }
 
-    /// Keeps the reference of an order that is about to be archived.
+    /// Remembers the reference of an order that is about to be archived, so that a till's sale or return can still find the order.
     fn keep_order_reference(&mut self, ix: OrderSlot) {
         let order = self.orders.get(ix);
-        let (id, Some(reference)) =
-            (order.id, order.reference.clone().filter(|_| self.rules().sales_match_orders))
-        else {
-            return;
-        };
+        let id = order.id;
+        let reference = order.reference.clone().filter(|_| self.rules().sales_match_orders);
+        let Some(reference) = reference else { return };
         // Goods can have left for an order that was cancelled or has expired.
         let lines = self.holds.get(self.hold_of(ix)).lines.iter();
         let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
@@ -213,7 +212,7 @@ impl Inventory {
             }
             orders.contains(&id)
         };
-        // Any store may take the goods back. But if each store numbers its own orders, one list is too short.
+        // Any store may take a return, so prefer the list for all stores. It fills up if stores reuse each other's order numbers.
         if !stores.is_empty() && !keep(None) {
             for store in &stores {
                 keep(Some(store));
@@ -221,7 +220,8 @@ impl Inventory {
         }
     }
 
-    /// Keeps the reference of a transfer that is about to be archived.
+    /// Remembers the reference of a transfer that is about to be archived, so that a late receipt can still find the transfer. If other
+    /// deliveries share the reference, it also remembers the reverse mapping, so that they can be restored together.
     fn keep_delivery_reference(&mut self, ix: TransferSlot) {
         let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
         if let Some(reference) = &tagged.reference

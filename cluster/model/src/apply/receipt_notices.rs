@@ -1,4 +1,4 @@
-//! Closes the notices about receipts that older rules have raised. A count of the row settles its notice.
+//! Maintains the notices about suspicious receipts, which only earlier model versions raise. Counting the row closes its notice.
 
 use crate::commands::Step;
 use crate::commands::booking::notices::{Notice, receipt_notice_id};
@@ -7,7 +7,8 @@ use crate::tables::recent::Class;
 use crate::{Inventory, LetterRoom, Movement, Record};
 
 impl Inventory {
-    /// Follows each command, also within an atomic batch.
+    /// Runs after each command, also within an atomic batch. If the receipt heuristic is on, passes it the changed rows. Otherwise discards
+    /// the heuristic's records for those rows, and closes the receipt notice of each row that was physically counted.
     #[inline]
     pub(super) fn review_arrivals(&mut self, step: &mut Step) {
         if step.arrival_changes.is_empty() {
@@ -21,7 +22,7 @@ impl Inventory {
             self.letter_room_usage(LetterRoom::ReceiptNotices, None).0 > 0 || !step.notices.is_empty();
         let has_arrivals = self.recent.count(Class::Arrivals) + self.recent.count(Class::Surpluses) > 0;
         for (row, change) in changes {
-            // Only the guesses read a row's arrivals, and they must not find outdated ones.
+            // Only the heuristic reads a row's arrivals, and it must not find outdated ones.
             if has_arrivals && self.recent.arrivals().get(row).is_some() {
                 self.recent_mut().arrivals().remove(row);
             }
@@ -35,7 +36,9 @@ impl Inventory {
     }
 }
 
-/// An import's book entry is not one, because its file may be as wrong as the books.
+/// Whether `movement` is a physical count that took effect. An imported one does not qualify: it may be as wrong as the books.
 fn is_shelf_count(movement: &Movement) -> bool {
-    movement.tagged().is_some_and(|it| !it.book_entry && it.count.is_some_and(|count| !count.is_superseded))
+    movement
+        .tagged()
+        .is_some_and(|tags| !tags.book_entry && tags.count.is_some_and(|count| !count.is_superseded))
 }

@@ -1,4 +1,4 @@
-//! Removes ended records from their tables. Before model version 6 they are then forgotten; `archive` has the current rule.
+//! Removes ended records from their tables. Before model version 6 `evict` discards them, and from then on `archive` stores them.
 
 use crate::dedup::DedupRecord;
 use crate::state::StoredHold;
@@ -17,9 +17,9 @@ impl Inventory {
         let limit = EVICTIONS_PER_ENTRY.saturating_add(requests.saturating_mul(2));
         let kinds =
             [Self::evict_key, Self::evict_event, Self::evict_hold, Self::evict_transfer, Self::evict_order];
-        for forget in kinds {
+        for evict_one in kinds {
             for _ in 0..limit {
-                if !forget(self) {
+                if !evict_one(self) {
                     break;
                 }
             }
@@ -27,31 +27,19 @@ impl Inventory {
     }
 
     fn evict_key(&mut self) -> bool {
-        match self.keys.oldest() {
-            Some(key) if self.is_past_window(key.at, self.config.key_window_ms) => {
-                self.remove_oldest_key().is_some()
-            }
-            _ => false,
-        }
+        let is_due = self.keys.oldest().is_some_and(|key| !self.is_within_key_window(key));
+        is_due && self.remove_oldest_key().is_some()
     }
 
     fn evict_event(&mut self) -> bool {
-        match self.events.oldest() {
-            Some(event) if self.is_past_window(event.at, self.config.event_window_ms) => {
-                self.remove_oldest_event().is_some()
-            }
-            _ => false,
-        }
+        let window_ms = self.config.event_window_ms;
+        let is_due = self.events.oldest().is_some_and(|event| self.is_past_window(event.at, window_ms));
+        is_due && self.remove_oldest_event().is_some()
     }
 
     fn evict_hold(&mut self) -> bool {
-        match self.holds.first_ended() {
-            Some((at, ix)) if self.may_evict_ended(at) => {
-                self.remove_hold(ix);
-                true
-            }
-            _ => false,
-        }
+        let due = self.holds.first_ended().filter(|&(at, _)| self.may_evict_ended(at));
+        due.map(|(_, ix)| self.remove_hold(ix)).is_some()
     }
 
     pub(super) fn remove_oldest_key(&mut self) -> Option<DedupRecord> {
@@ -68,6 +56,7 @@ impl Inventory {
         Some(event)
     }
 
+    /// Removes an ended hold and its block reason from the tables and the digest, and returns both.
     pub(super) fn remove_hold(&mut self, ix: HoldSlot) -> StoredHold {
         let hold = self.holds.evict(ix);
         let block = if hold.kind == HoldKind::Block { self.blocks.find(hold.id.uuid()) } else { None };
@@ -89,24 +78,14 @@ impl Inventory {
     }
 
     fn evict_transfer(&mut self) -> bool {
-        match self.transfers.first_ended() {
-            Some((at, ix)) if self.may_evict_ended(at) => {
-                self.remove_transfer(ix);
-                true
-            }
-            _ => false,
-        }
+        let due = self.transfers.first_ended().filter(|&(at, _)| self.may_evict_ended(at));
+        due.map(|(_, ix)| self.remove_transfer(ix)).is_some()
     }
 
     /// Evicts the oldest ended order together with its hold.
     fn evict_order(&mut self) -> bool {
-        match self.orders.first_ended() {
-            Some((at, ix)) if self.may_evict_ended(at) => {
-                self.remove_order(ix);
-                true
-            }
-            _ => false,
-        }
+        let due = self.orders.first_ended().filter(|&(at, _)| self.may_evict_ended(at));
+        due.map(|(_, ix)| self.remove_order(ix)).is_some()
     }
 
     /// Whether an ended hold, transfer or order whose retention window started at `at` may be evicted. Replies in the dedup table
