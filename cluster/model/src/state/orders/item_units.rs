@@ -7,8 +7,8 @@
 //! Say that a kit is a rattle and two mugs, and an order has the kit and a third mug. Two of the three mugs belong to the kit until it is
 //! cancelled or handed over. Units that are handed over count as loose goods as long as the remaining ones still form the kit.
 //!
-//! A cancellation or an edit names only components, so it may mean either. So an order's loose sets never grow, and are removed first unless
-//! the kit is stopped. When in doubt, a recall then finds the kit.
+//! A cancellation or an edit names only components, so it may mean either. So an order's loose sets never grow, and are removed first
+//! unless the kit is stopped. When in doubt, a recall then finds the kit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
