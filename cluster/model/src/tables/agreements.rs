@@ -1,7 +1,8 @@
-//! The agreements of each store: for each run, the time of its book entries and one bit for each row that has agreed with it.
+//! The table of agreements. A *run* (an import) states a *book entry*, or quantity, for each row. An entry that matches the row's balance
+//! writes no movement, but late events must still be ordered against it. An *agreement* records such entries as a time and a bitmap.
 //!
-//! A bit stands for a count that changed nothing. It is addressed by the row's *ordinal*, its position in [`super::rows::Rows::roster`].
-//! Every mutation updates `sum`, the part of the state digest that covers the table.
+//! A row's bit is at its *ordinal*, its position in [`super::rows::Rows::roster`]. Every mutation updates `sum`, the part of the state
+//! digest that covers the table.
 
 use std::sync::Arc;
 
@@ -40,7 +41,7 @@ impl Agreement {
         Self { store, run, terms, words: Vec::new() }
     }
 
-    /// The time that each of its counts would have with a movement.
+    /// The time that orders these book entries against other events. It is the same as if each entry had written a count movement.
     pub const fn count_time(&self) -> CountTime {
         CountTime::Placed { at: self.terms.occurred_at, through: self.terms.through, is_named: false }
     }
@@ -57,7 +58,7 @@ impl Agreement {
         self.words.iter().map(|word| u64::from(word.count_ones())).sum()
     }
 
-    /// The ordinals of its rows that none of `others` has, ascending.
+    /// The ordinals of the rows that are in this agreement and in none of `others`, in ascending order.
     pub fn ordinals_without<'a>(&'a self, others: &'a [Arc<Self>]) -> impl Iterator<Item = usize> + 'a {
         self.words.iter().enumerate().flat_map(move |(index, &word)| {
             let rest = others.iter().fold(word, |rest, other| rest & !other.word(index));
@@ -70,6 +71,7 @@ impl Agreement {
         size_of::<Self>() + size_of_val(&self.words[..])
     }
 
+    /// A hash of the store, run and time, which ties the digests of the terms and of each bitmap word to this agreement.
     fn id(&self) -> u128 {
         digest::hash(DigestKind::Agreement, &codec::encode(&(&self.store, self.run, self.terms.occurred_at)))
     }
@@ -78,7 +80,7 @@ impl Agreement {
         digest::hash(DigestKind::Agreement, &codec::encode(&(self.id(), &self.terms)))
     }
 
-    /// Each word is hashed by itself, so that changing a bit costs the same in a store of any size.
+    /// The agreement's contribution to the digest. Each bitmap word is hashed separately, so changing a bit rehashes only one word.
     pub fn digest(&self) -> u128 {
         let id = self.id();
         let words = self.words.iter().enumerate().map(|(index, &word)| word_digest(id, index, word));
@@ -93,14 +95,14 @@ fn word_digest(id: u128, index: usize, word: u64) -> u128 {
     DigestInput::new().wide(id).numbers(&[index as u64, word]).hash(DigestKind::AgreedRows)
 }
 
-/// The place of an agreement in the table. It is valid until one of its store is added or removed.
+/// The position of an agreement in the table. Adding or removing an agreement of the same store invalidates it.
 #[derive(Clone, Copy)]
 pub struct AgreementPlace {
     pub store: u32,
     pub position: usize,
 }
 
-/// By store number, the agreements in the order of their times, and of their arrival where those are equal.
+/// Each store's agreements, indexed by interned store number. They are sorted by time, and by arrival if their times are equal.
 #[derive(Clone, Default)]
 pub struct Agreements(Vec<Vec<Arc<Agreement>>>);
 
@@ -121,7 +123,7 @@ impl Agreements {
         self.0.iter().flatten().map(|agreement| &**agreement)
     }
 
-    /// Adds an agreement without changing the digest, as a restore needs it.
+    /// Inserts an agreement in time order without updating the digest, which a snapshot restore computes separately.
     pub fn restore(&mut self, store: u32, agreement: Agreement) -> AgreementPlace {
         if self.0.len() <= store as usize {
             self.0.resize_with(store as usize + 1, Vec::new);
@@ -141,7 +143,7 @@ impl Agreements {
         *sum = sum.wrapping_sub(self.0[place.store as usize].remove(place.position).digest());
     }
 
-    /// Sets or clears the bits of some rows. Ascending ordinals are the fastest.
+    /// Sets or clears the bits of the rows with these `ordinals`, growing the bitmap if needed. Sorted ordinals are the fastest.
     pub fn set_rows(&mut self, sum: &mut u128, place: AgreementPlace, ordinals: &[usize], is_set: bool) {
         let agreement = self.get_mut(place);
         let id = agreement.id();
@@ -160,7 +162,7 @@ impl Agreements {
         }
     }
 
-    /// Clears the bits of rows that the agreement has, and counts them as withdrawn.
+    /// Removes rows from the agreement because their book entries were undone, and adds them to `withdrawn_rows`.
     pub fn withdraw_rows(&mut self, sum: &mut u128, place: AgreementPlace, ordinals: &[usize]) {
         self.set_rows(sum, place, ordinals, false);
         let agreement = self.get_mut(place);

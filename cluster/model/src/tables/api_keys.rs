@@ -1,5 +1,4 @@
-//! The table of API keys: stored by name for the commands that manage them, and indexed by the hash of the secret for
-//! authentication.
+//! The table of API keys: stored by name for the commands that manage them, and indexed by the hash of the secret for authentication.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,7 +9,6 @@ use super::{DigestKind, digest};
 use crate::codec::tagged::tagged;
 use crate::{Actor, ApiKeyView, ClusterTime, KeySecret, Roles, SecretHash, StoreId, UtcMillis, codec};
 
-/// A stored API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiKey {
     pub name: Actor,
@@ -19,9 +17,8 @@ pub struct ApiKey {
     pub roles: Roles,
     pub stores: Option<Vec<StoreId>>,
     pub at: ClusterTime,
-    /// `at` in UTC, from model version 7 on. Cluster time stands still during downtime, so a later offset would shift it. A snapshot
-    /// stores this apart from the key, whose encoding predates it. The digest omits it, so that raising the version
-    /// changes no digest.
+    /// `at` in UTC, from model version 7 on. Cluster time stands still during downtime, so converting it later would give another time.
+    /// Snapshots store this separately, and the digest omits it so that raising the model version changes no digest.
     #[serde(skip)]
     pub at_utc: Option<UtcMillis>,
     #[serde(skip)]
@@ -52,11 +49,12 @@ impl ApiKey {
         self.tagged.secrets.last().is_some_and(|(newest, _)| newest == secret)
     }
 
-    /// The lifetimes of a rotated key's secrets, oldest first.
+    /// The validity period of each stored secret, oldest first. It is empty if the key was never rotated.
     pub fn lifetimes(&self) -> Vec<KeySecret> {
         self.tagged.secrets.iter().map(|(_, lifetime)| lifetime.clone()).collect()
     }
 
+    /// The hashes of all the key's secrets, each once, ending with the newest.
     fn hashes(&self) -> impl Iterator<Item = SecretHash> {
         let old = self.tagged.secrets.iter().map(|(hash, _)| *hash).filter(|hash| *hash != self.secret);
         old.chain([self.secret])
@@ -84,13 +82,11 @@ impl ApiKey {
 pub struct ApiKeyMap(Arc<BTreeMap<Actor, Arc<ApiKey>>>);
 
 impl ApiKeyMap {
-    /// All keys, ordered by name.
     pub fn iter(&self) -> impl Iterator<Item = &ApiKey> {
         self.0.values().map(Arc::as_ref)
     }
 }
 
-/// All API keys, indexed by name and by the hash of the secret.
 #[derive(Default)]
 pub struct ApiKeys {
     by_name: ApiKeyMap,

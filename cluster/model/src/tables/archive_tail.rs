@@ -1,6 +1,7 @@
-//! The archive tail: the newest archived records, which stay in the state until the leader's look-ups cover them.
+//! The archive tail: the newest archived records. The leader reads the on-disk archive before it proposes an entry, so its look-up can miss
+//! records that are archived in between. Those stay in memory until a later look-up *covers* them.
 //!
-//! `commands::archive` appends to it and drops from it. The leader keeps it short by advancing its look-ups with every entry.
+//! `apply::archive` appends and drops records. The leader keeps the tail short by advancing its look-ups with every entry.
 
 use std::collections::VecDeque;
 
@@ -12,7 +13,6 @@ use super::DigestKind;
 use super::digest::DigestInput;
 use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Seq};
 
-/// The counters of the archive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchiveMarks {
     pub bounds: ArchiveBounds,
@@ -29,7 +29,7 @@ pub struct ArchiveTail {
     newest: HashTable<(ArchiveId, Seq)>,
 }
 
-fn spread(id: ArchiveId) -> u64 {
+fn index_hash(id: ArchiveId) -> u64 {
     xxh3_64(&id.to_bytes())
 }
 
@@ -38,15 +38,15 @@ pub fn digest(record: &ArchivedRecord) -> u128 {
     let mut input = DigestInput::new();
     input
         .wide(xxh3_128(&record.body))
-        .numbers(&[record.position.0, spread(record.id)])
-        .optional(record.hold.map(|hold| spread(ArchiveId::Hold(hold))))
+        .numbers(&[record.position.0, index_hash(record.id)])
+        .optional(record.hold.map(|hold| index_hash(ArchiveId::Hold(hold))))
         .optional(record.reference.map(|key| key.hash))
         .optional(record.reference.map(|key| key.cursor))
         .hash(DigestKind::ArchivedRecord)
 }
 
 impl ArchiveTail {
-    /// An empty tail that is ready for the records of a snapshot with these `marks`.
+    /// An empty tail for a snapshot restore. It rewinds `last`, which advances again as the snapshot's records are pushed.
     pub fn restoring(mut marks: ArchiveMarks) -> Self {
         marks.bounds.last = marks.bounds.covered;
         Self { marks, ..Self::default() }
@@ -60,7 +60,7 @@ impl ArchiveTail {
         self.marks.bounds
     }
 
-    /// Whether the id's timestamp proves that it was never archived.
+    /// Whether `id` is a UUIDv7 that is newer than every archived one, which proves without a look-up that it is not archived.
     #[inline]
     pub fn is_newer_than_all(&self, id: ArchiveId) -> bool {
         id.uuid_time_ms().is_some_and(|time| time > self.marks.newest_uuid_ms)
@@ -72,7 +72,7 @@ impl ArchiveTail {
         if self.records.is_empty() {
             return None;
         }
-        let &(_, position) = self.newest.find(spread(id), |(known, _)| *known == id)?;
+        let &(_, position) = self.newest.find(index_hash(id), |(known, _)| *known == id)?;
         self.after(Seq(position.0 - 1)).next()
     }
 
@@ -87,7 +87,7 @@ impl ArchiveTail {
     pub fn push(&mut self, record: ArchivedRecord) {
         for id in record.ids() {
             self.newest
-                .entry(spread(id), |(known, _)| *known == id, |(known, _)| spread(*known))
+                .entry(index_hash(id), |(known, _)| *known == id, |(known, _)| index_hash(*known))
                 .insert((id, record.position));
             self.marks.newest_uuid_ms = self.marks.newest_uuid_ms.max(id.uuid_time_ms().unwrap_or_default());
         }
@@ -100,7 +100,8 @@ impl ArchiveTail {
         self.records.front().filter(|oldest| oldest.position <= covered)?;
         let record = self.records.pop_front()?;
         for id in record.ids() {
-            if let Ok(entry) = self.newest.find_entry(spread(id), |known| *known == (id, record.position)) {
+            if let Ok(entry) = self.newest.find_entry(index_hash(id), |known| *known == (id, record.position))
+            {
                 entry.remove();
             }
         }
@@ -108,7 +109,7 @@ impl ArchiveTail {
         Some(record)
     }
 
-    /// Moves the start of the archive forward, but not into the tail.
+    /// Marks the archived records before position `before` as deleted. Records that are still in the tail are never deleted.
     pub fn trim(&mut self, before: Seq) {
         let bounds = &mut self.marks.bounds;
         bounds.start = bounds.start.max(before.min(bounds.covered.next()));

@@ -1,19 +1,17 @@
-//! A row's latest arrivals of goods, and what its latest count has found. `legacy::receipt_guesses` looks among them for one
-//! delivery that was booked twice.
+//! A row's recent receipts and count differences. `replay::receipt_guesses` searches them for a delivery that was booked twice.
 
 use serde::{Deserialize, Serialize};
 
 use crate::Seq;
 use crate::codec::tagged::tagged;
 
-/// Receipts within this time of each other may be of the same lorry, and older ones stay on their delivery. It spans a weekend, and
-/// its end falls between the deliveries of two mornings.
+/// Two receipts within this time may be the same delivery. 84 hours span a weekend, and end between two morning deliveries.
 pub const SAME_ARRIVAL_MS: u64 = 84 * 60 * 60_000;
 
 /// How long arrivals are kept. A store may be offline for days, or catch up with its paperwork at the end of the week.
 pub const ARRIVALS_WINDOW_MS: u64 = 2 * SAME_ARRIVAL_MS;
 
-/// How the cluster can match other reports with a receipt.
+/// What identifies a receipt, and so allows other reports to be matched with it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Paperwork {
     Missing,
@@ -59,6 +57,7 @@ tagged! {
 }
 
 impl Variance {
+    /// Whether this is a surplus that was found while a delivery was due, and so may be that delivery's goods.
     pub const fn awaits_delivery(&self) -> bool {
         self.was_delivery_due && self.qty > 0
     }
@@ -69,7 +68,7 @@ tagged! {
     pub struct Arrivals {
         /// In the order in which they occurred.
         1 => pub list: Vec<Arrival>,
-        /// When the latest duplicate of which a person was told occurred. A deleted notice returns only for a later one.
+        /// When the latest duplicate that raised a notice occurred. A deleted notice is raised again only for a later duplicate.
         2 => pub noticed_at_ms: Option<i64>,
         /// Whether the notice also stands for arrivals that are no longer listed, so that only a count closes it.
         3 => pub needs_count: bool,
@@ -86,6 +85,7 @@ impl Arrivals {
         self.list.is_empty() && self.variance.is_none() && self.gains.is_empty()
     }
 
+    /// Whether a count or an adjustment has added units that may belong to a delivery whose receipt is still to come.
     pub fn awaits_delivery(&self) -> bool {
         self.variance.as_deref().into_iter().chain(&self.gains).any(Variance::awaits_delivery)
     }

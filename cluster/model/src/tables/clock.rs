@@ -9,7 +9,6 @@ use crate::{ClusterTime, Seq, UtcMillis};
 /// The most that UTC steps back between two leaders whose clocks agree. A larger step shows that a clock was wrong.
 pub const MAX_CLOCK_STEP_MS: i64 = 5000;
 
-/// The cluster time and the state's counters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {
     pub now: ClusterTime,

@@ -89,7 +89,7 @@ impl DigestInput {
         self
     }
 
-    /// Appends a UUID or the hash of a string.
+    /// Appends a 128-bit value: a UUID or the hash of a string.
     pub fn wide(&mut self, number: u128) -> &mut Self {
         self.put(&number.to_le_bytes())
     }
@@ -117,7 +117,7 @@ pub fn hash(kind: DigestKind, bytes: &[u8]) -> u128 {
     xxh3_128_with_seed(bytes, kind as u64)
 }
 
-/// The hash of a record's tagged fields, or 0 if it has none.
+/// The digest of the tagged fields of the record `id`. It is 0 without any, so that a record that uses none keeps its digest.
 pub fn of_tagged(kind: DigestKind, id: Uuid, tagged: Option<&impl Serialize>) -> u128 {
     tagged.map_or(0, |tagged| hash(kind, &codec::encode(&(id.as_u128(), tagged))))
 }

@@ -15,7 +15,7 @@ pub struct Group {
     /// In order of preference.
     pub stores: Arc<[StoreId]>,
     pub strategy: Strategy,
-    /// A part of the hash of each store's id, with its position in `stores`, sorted.
+    /// An index for membership tests: the low 32 bits of each store id's hash, with its position in `stores`, sorted by hash.
     positions: Arc<[(u32, u32)]>,
 }
 
@@ -26,11 +26,11 @@ impl Group {
         Self { stores: view.stores.as_slice().into(), strategy: view.strategy, positions: positions.into() }
     }
 
-    /// The position of `store`, whose id has this hash, if it is a member.
+    /// The rank of `store` in the group's order of preference, or `None` if it is not a member. `hash` is the interner's hash of its id.
     pub fn position(&self, store: &StoreId, hash: u128) -> Option<usize> {
         let rest = &self.positions[self.positions.partition_point(|&(other, _)| other < hash as u32)..];
-        let alike = rest.iter().take_while(|&&(other, _)| other == hash as u32);
-        alike.map(|&(_, position)| position as usize).find(|&position| self.stores[position] == *store)
+        let same_hash = rest.iter().take_while(|&&(other, _)| other == hash as u32);
+        same_hash.map(|&(_, position)| position as usize).find(|&position| self.stores[position] == *store)
     }
 
     pub fn view(&self, id: &GroupId) -> GroupView {

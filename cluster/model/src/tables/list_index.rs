@@ -23,7 +23,7 @@ pub const MAX_MERGED: usize = 8192;
 /// The longest posting list that is a plain vector. That saves two cache misses, and a removal shifts less than a kilobyte.
 const MAX_FEW: usize = 32;
 
-/// A period has 2^20 ms, or 17 minutes. A list up to a time examines the rest of that time's period in vain.
+/// A period is 2^20 ms, or 17 minutes. A list with a time bound scans the whole period that contains the bound, and filters it.
 const PERIOD_BITS: u32 = 20;
 
 /// A value by which records are found. Stores and items are interned numbers.
@@ -55,15 +55,17 @@ impl Facet {
         Self::Reference(reference.map_or(0, |reference| xxh3_64(reference.as_str().as_bytes()) as u32))
     }
 
+    /// The facet of the 17-minute period that contains `at`.
     pub fn period(at: UtcMillis) -> Self {
         Self::Period((at.0 >> PERIOD_BITS).clamp(i32::MIN.into(), i32::MAX.into()) as i32)
     }
 
-    /// The rows of an item in the stores from `first` to `last`.
+    /// The range of facets that covers the rows of `item` in the stores numbered `first` to `last`.
     pub const fn rows(item: u32, first: u32, last: u32) -> RangeInclusive<Self> {
         Self::Row { item, store: first, group: 0 }..=Self::Row { item, store: last, group: u16::MAX }
     }
 
+    /// The range that contains only this facet.
     pub const fn only(self) -> RangeInclusive<Self> {
         self..=self
     }
@@ -75,7 +77,8 @@ pub type Condition = Vec<RangeInclusive<Facet>>;
 /// A set of classes, with one bit for each.
 pub type Classes = u32;
 
-fn each(classes: Classes) -> impl Iterator<Item = usize> {
+/// The position of each bit that is set in `classes`, in ascending order.
+fn class_indexes(classes: Classes) -> impl Iterator<Item = usize> {
     let rests = std::iter::successors(Some(classes), |rest| Some(rest & rest.wrapping_sub(1)));
     rests.take_while(|&rest| rest != 0).map(|rest| rest.trailing_zeros() as usize)
 }
@@ -95,12 +98,13 @@ impl<K: Eq> Listing<K> {
         Self { key, classes, facets: facets.as_slice().into() }
     }
 
-    /// The class and the facet of each posting that `other` does not have.
+    /// The (class, facet) pairs of this listing that `other` lacks. If the sort keys differ, no posting is shared, so that is all of them.
     fn without(&self, other: Option<&Self>) -> impl Iterator<Item = (usize, Facet)> {
         let other = other.filter(|other| other.key == self.key);
         self.facets.iter().flat_map(move |&facet| {
             let shared = other.filter(|other| other.facets.binary_search(&facet).is_ok());
-            each(self.classes & !shared.map_or(0, |other| other.classes)).map(move |class| (class, facet))
+            class_indexes(self.classes & !shared.map_or(0, |other| other.classes))
+                .map(move |class| (class, facet))
         })
     }
 }
@@ -123,6 +127,7 @@ impl<K: Copy + Ord, S: Slot> Postings<K, S> {
         }
     }
 
+    /// Adds a posting in key order, and switches to the next larger representation when the current one is full.
     fn insert(&mut self, key: K, slot: S) {
         match self {
             Self::Many(set) => set.insert((key, slot)),
@@ -141,7 +146,7 @@ impl<K: Copy + Ord, S: Slot> Postings<K, S> {
         }
     }
 
-    /// The postings of a short list, or else its set.
+    /// Gives all three representations one shape: an iterator over a short list's postings, and the set of a long one. One is empty.
     fn split(&self) -> (impl DoubleEndedIterator<Item = (K, S)>, Option<&PostingSet<K, S>>) {
         let (one, few, many) = match self {
             Self::One(key, slot) => (Some((*key, *slot)), &[][..], None),
@@ -178,9 +183,11 @@ pub fn merge_descending<K: Copy + Ord, S: Slot>(
     merge_sorted(rests).map(|Reverse(record)| record)
 }
 
+/// A k-way merge of sorted iterators that drops duplicates.
 fn merge_sorted<T: Copy + Ord>(mut rests: Vec<impl Iterator<Item = T>>) -> impl Iterator<Item = T> {
     let heads = rests.iter_mut().enumerate().filter_map(|(list, rest)| Some(Reverse((rest.next()?, list))));
-    let (mut heads, mut last) = (BinaryHeap::from_iter(heads), None);
+    let mut heads = BinaryHeap::from_iter(heads);
+    let mut last = None;
     let all = std::iter::from_fn(move || {
         let Reverse((record, list)) = heads.pop()?;
         heads.extend(rests[list].next().map(|next| Reverse((next, list))));
@@ -205,6 +212,7 @@ struct StoreChanges {
 }
 
 impl StoreChanges {
+    /// Advances the revision, and notes it as the latest one that changed `store`.
     fn record(&mut self, store: u32) {
         self.latest.number += 1;
         self.by_store.resize(self.by_store.len().max(store as usize + 1), 0);
@@ -222,7 +230,7 @@ pub struct ListIndex<K, S> {
 }
 
 impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
-    /// Replaces the listing of `slot`. Returns the number of facets before and after, as a measure of the work.
+    /// Replaces or removes the listing of `slot`, updating only the postings that differ. Returns the work done: old plus new facets.
     pub fn set(&mut self, slot: S, new: Option<Listing<K>>) -> usize {
         let old = self.listings.get(&slot);
         let facets = old.into_iter().chain(&new).map(|listing| listing.facets.len()).sum();
@@ -255,7 +263,7 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
         facets
     }
 
-    /// Records a change in `store` of a record that may have no listing.
+    /// Marks `store` as changed for [`Self::is_unchanged`], for a change that affects list results but no listing.
     pub fn touch(&mut self, store: u32) {
         self.store_changes.record(store);
     }
@@ -264,27 +272,28 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
         self.store_changes.latest.clone()
     }
 
-    /// Whether no record with the [`Facet::Store`] of one of `stores` has changed `since`.
+    /// Whether no record of these `stores` has changed after the revision `since`, so that a list that was read then is still valid.
     pub fn is_unchanged(&self, since: &Revision, mut stores: impl Iterator<Item = u32>) -> bool {
         let StoreChanges { latest, by_store } = &self.store_changes;
         Arc::ptr_eq(&latest.index, &since.index)
             && stores.all(|store| by_store.get(store as usize).is_none_or(|&number| number <= since.number))
     }
 
+    /// The posting lists of every class in `classes` whose facet is in the range `facets`.
     pub fn lists(
         &self,
         classes: Classes,
         facets: RangeInclusive<Facet>,
     ) -> impl Iterator<Item = (&Facet, &Postings<K, S>)> {
-        each(classes).flat_map(move |class| self.by_class[class].range(facets.clone()))
+        class_indexes(classes).flat_map(move |class| self.by_class[class].range(facets.clone()))
     }
 
-    /// The number of records with `facet`, if no record is in two of `classes`.
+    /// The number of records in `classes` that have `facet`. A record that is in two of the classes is counted twice.
     pub fn count(&self, classes: Classes, facet: Facet) -> usize {
         self.lists(classes, facet.only()).map(|(_, list)| list.len()).sum()
     }
 
-    /// The posting lists of the most selective condition. They include every record of `classes` that meets all `conditions`.
+    /// Plans a query: picks the condition with the fewest postings and returns its lists. The caller must still filter their records.
     pub fn candidates(&self, classes: Classes, conditions: &[Condition]) -> Vec<&Postings<K, S>> {
         let mut best = Vec::from_iter(self.lists(classes, Facet::All.only()).map(|(_, list)| list));
         for condition in conditions {

@@ -2,6 +2,9 @@
 //!
 //! `state` owns the tables and `commands` decides how they change. The large tables keep their records in pages that are shared
 //! with snapshots. Indexes are not part of a snapshot and are rebuilt on restore.
+//!
+//! A *slot* (`ix`) is a record's position in its table. The *digest* is the hash of the state that members compare to detect divergence.
+//! *Tagged* fields are optional ones that a record can gain without changing the encoding of records that do not use them.
 
 pub mod agreements;
 pub mod api_keys;

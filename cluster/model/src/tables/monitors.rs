@@ -9,7 +9,6 @@ use super::{DigestKind, digest};
 use crate::codec::tagged::tagged;
 use crate::{AgentReport, ClusterTime, Liveness, Reference, StoreId, UtcMillis, codec};
 
-/// The state of one store that sends heartbeats.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Monitor {
     pub liveness: Liveness,

@@ -1,4 +1,5 @@
-//! The reports that an order or a transfer keeps, and is archived with. `commands::pairing` derives its bookings from them.
+//! The reports of hand-overs, returns and receipts that a *document* (an order or a transfer) keeps in its *file*, and is archived with.
+//! Several systems may report the same goods. `commands::pairing` explains how the bookings are derived from the file.
 
 use std::collections::BTreeMap;
 
@@ -82,15 +83,18 @@ pub type Totals = [u64; 4];
 pub const ROW_RECEIPTS: usize = 3;
 
 impl FiledReport {
-    /// The position of its total in [`Totals`].
+    /// The position in [`Totals`] of the total that this report adds to.
     pub const fn source(&self) -> usize {
         if self.is_row_receipt { ROW_RECEIPTS } else { self.reporter as usize }
     }
 
+    /// Whether the report has units that its document does not cover. A return is excused if `explains_returns`, which says that sales
+    /// outside the order account for the extra units.
     pub fn conflicts(&self, explains_returns: bool) -> bool {
         !(self.is_covered() || (self.act == Act::Return && explains_returns))
     }
 
+    /// Whether the document accounts for every unit that is booked for this report.
     pub fn is_covered(&self) -> bool {
         self.shares.values().all(|share| share.covered == share.units)
     }
@@ -129,7 +133,7 @@ tagged! {
 }
 
 impl ReportFile {
-    /// Whether `reporter` has told of any goods, or nobody has.
+    /// Whether a confirmation by `reporter` would add nothing: it has already reported goods, or no reporter has.
     pub fn is_complete_for(&self, reporter: Reporter) -> bool {
         let mut standing = self.reports.iter().filter(|report| !report.goods.is_empty()).peekable();
         standing.peek().is_none() || standing.any(|report| report.source() == reporter as usize)
@@ -137,11 +141,12 @@ impl ReportFile {
 }
 
 impl PackedReports {
+    /// Encodes a file for storage. Reports stay encoded because every update hashes the document, but few read them.
     pub fn of(file: &ReportFile) -> Self {
         Self(file.if_any().map(|file| LetterBody::new(codec::encode(file))))
     }
 
-    /// The digest covers the bytes, so only a forged snapshot can have some that do not decode.
+    /// Decodes the file. The digest covers its bytes, so only a forged snapshot can fail to decode, which gives an empty file.
     pub fn unpack(&self) -> ReportFile {
         self.0.as_ref().and_then(|body| codec::decode(body.as_bytes()).ok()).unwrap_or_default()
     }
@@ -175,7 +180,7 @@ pub enum Doubt {
 impl Doubt {
     pub const ALL: [Self; 3] = [Self::ReportsDiffer, Self::PossibleSubstitute, Self::DepositUnsettled];
 
-    /// The code of its notice.
+    /// The cause code of the notice that is raised for this doubt.
     pub const fn code(self) -> &'static str {
         match self {
             Self::ReportsDiffer => "reports_differ",

@@ -32,6 +32,7 @@ struct PackedTimes {
 }
 
 impl PackedTimes {
+    /// The position of the row's latest count in [`RowTimesTable::counts`], or `None` if it has no count or is oversized.
     fn count_position(self) -> Option<u32> {
         self.count.checked_sub(1).filter(|_| self.count < NO_COUNT)
     }
@@ -40,6 +41,7 @@ impl PackedTimes {
 // The sizing page gives this figure.
 const _: () = assert!(size_of::<PackedTimes>() + size_of::<RowSlot>() == 20);
 
+/// `number` in six bytes, or `None` if it does not fit.
 fn narrow(number: u64) -> Option<[u8; 6]> {
     let [0, 0, bytes @ ..] = number.to_be_bytes() else { return None };
     Some(bytes)
@@ -51,6 +53,7 @@ fn widen(bytes: [u8; 6]) -> u64 {
     u64::from_be_bytes(wide)
 }
 
+/// Packs an optional time into six bytes, where zero stands for no time. Returns `None` if the time is out of range.
 fn narrow_time(time: Option<UtcMillis>) -> Option<[u8; 6]> {
     let Some(time) = time else { return Some([0; 6]) };
     narrow(u64::try_from(time.0.checked_add(TIME_BIAS)?).ok().filter(|&biased| biased > 0)?)
@@ -98,6 +101,7 @@ impl RowTimesTable {
         }
     }
 
+    /// Stores a row's times: packed if they fit in 48 bits, and otherwise in `oversized`. Rows with the same count time share one copy.
     pub fn set(&mut self, row: RowSlot, times: RowTimes) {
         let old = self.packed(row);
         if old == PackedTimes::default() {
@@ -127,7 +131,7 @@ impl RowTimesTable {
         }
     }
 
-    /// Returns the position of `time`, and counts the row unless that is its `current` position.
+    /// Interns a count time and returns its position. Takes a reference to it, unless the row already has one at `current`.
     fn share(&mut self, time: CountTime, current: Option<u32>) -> u32 {
         if let Some(position) = current.filter(|&position| self.counts.get(position).time == time) {
             return position;
@@ -149,6 +153,7 @@ impl RowTimesTable {
         position
     }
 
+    /// Drops one row's reference to an interned count time, and frees the position with the last reference.
     fn release(&mut self, position: u32) {
         let count = self.counts.get_mut(position);
         count.rows -= 1;

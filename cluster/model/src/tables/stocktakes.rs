@@ -1,4 +1,5 @@
-//! The table of stocktakes. A stocktake is a set of [`StocktakeRecord`]s, which are the units of both the snapshot and the digest.
+//! The table of stocktakes. A *tally* is one counted quantity of an item, and *posting* books each item's total as its *result*. A
+//! stocktake is a set of [`StocktakeRecord`]s, which are the units of both the snapshot and the digest.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -14,7 +15,6 @@ use crate::{
     Tally, TallyId, UtcMillis, codec,
 };
 
-/// One part of a stocktake.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum StocktakeRecord {
     Header(Box<StocktakeView>),
@@ -101,15 +101,18 @@ impl Stocktake {
         self.lines_digest.wrapping_add(self.header_digest)
     }
 
-    /// A hash of what a reviewer approves, which a stocktake from an older release has too. Counters' reports are no part of it.
+    /// The version for a conditional request: a hash of all that a reviewer approves. It excludes counters' progress reports and the
+    /// `IgnoresRepetitions` flag, so those do not invalidate a review.
     pub fn version(&self) -> u64 {
         let counters = self.counters.values().cloned().map(StocktakeRecord::Counter);
         let unreviewed =
             counters.chain(self.ignores_repetitions.then_some(StocktakeRecord::IgnoresRepetitions));
         // 48 bits are exact in JavaScript.
-        (unreviewed.map(|it| it.digest(self.header.id)).fold(self.digest(), u128::wrapping_sub) >> 80) as u64
+        let hashes = unreviewed.map(|record| record.digest(self.header.id));
+        (hashes.fold(self.digest(), u128::wrapping_sub) >> 80) as u64
     }
 
+    /// Whether `item` is in the stocktake's scope: it is listed, if there is a list, and has the prefix, if there is one.
     pub fn covers(&self, item: &ItemId) -> bool {
         (self.header.scope_items.is_none() || self.items.contains(item))
             && self.header.prefix.as_ref().is_none_or(|prefix| item.as_str().starts_with(prefix.as_str()))
@@ -141,6 +144,7 @@ impl Stocktake {
         self.packed_tallies(item).any(|(_, value)| is_live(value))
     }
 
+    /// The raw key and value of each of an item's tallies, withdrawn ones included.
     fn packed_tallies(&self, item: &ItemId) -> impl Iterator<Item = (&[u8], &[u8])> + use<'_> {
         let prefix = tally_key(bytes(item), &[]);
         self.tallies.starting_at(&prefix).take_while(move |(key, _)| key.starts_with(&prefix))
@@ -148,7 +152,7 @@ impl Stocktake {
 
     /// The first item after `after` that has a tally, which may be withdrawn.
     pub fn next_item(&self, after: Option<&ItemId>) -> Option<ItemId> {
-        // No UTF-8 has this byte, so the key follows all of that item's.
+        // The byte 0xFF never occurs in UTF-8, so this key sorts after all tallies of the item.
         let start = after.map_or_default(|item| tally_key(bytes(item), &[u8::MAX]));
         self.tallies.starting_at(&start).next().map(|(key, _)| item_in(key))
     }
@@ -169,7 +173,7 @@ impl Stocktake {
         self.held_items
     }
 
-    /// An item without late tallies has nothing to settle.
+    /// The state of the tallies that changed after posting began. An item without such tallies counts as `Settled`.
     pub fn late_stage(&self, item: &ItemId) -> LateStage {
         self.late.get(item).map_or(LateStage::Settled, |late| late.stage)
     }
@@ -184,11 +188,12 @@ impl Stocktake {
         self.results.starting_at(&[]).map(|(item, _)| str::from_utf8(item).expect("a key is an id"))
     }
 
-    /// Whether every counted item has its current result or is held.
+    /// Whether posting is complete: no late tally is due, and every counted item has a result or is held for a supervisor.
     pub fn are_tallies_posted(&self) -> bool {
         if self.late.values().any(|late| late.stage == LateStage::Due) {
             return false;
         }
+        // Both maps are sorted by item, so one pass over each is enough.
         let mut posted = self.results.starting_at(&[]).map(|(item, _)| item).peekable();
         self.tallies.starting_at(&[]).filter(|(_, value)| is_live(value)).all(|(key, _)| {
             let (item, _) = split_key(key);
@@ -237,10 +242,8 @@ impl Stocktake {
                 let id = bytes(&tally.id);
                 let old = self.item_of.set(id, Some(bytes(&item))).and_then(|old_item| {
                     let key = tally_key(&old_item, id);
-                    Some(StocktakeRecord::Tally(
-                        item_in(&key),
-                        unpack_tally(&key, &self.tallies.set(&key, None)?),
-                    ))
+                    let old_tally = unpack_tally(&key, &self.tallies.set(&key, None)?);
+                    Some(StocktakeRecord::Tally(item_in(&key), old_tally))
                 });
                 self.tallies.set(&tally_key(bytes(&item), id), Some(&pack_tally(&tally)));
                 old
@@ -266,7 +269,7 @@ fn bytes(id: &impl AsRef<str>) -> &[u8] {
     id.as_ref().as_bytes()
 }
 
-/// No id has a control character, so these keys sort by item and then by tally id.
+/// The key of a tally: its item, a zero byte and its id. No id contains a zero byte, so keys sort by item and then by tally id.
 fn tally_key(item: &[u8], id: &[u8]) -> Vec<u8> {
     [item, &[0], id].concat()
 }
@@ -280,7 +283,7 @@ fn item_in(key: &[u8]) -> ItemId {
     stored_id(split_key(key).0)
 }
 
-/// Encodes all but the id. `withdrawn` is the last byte, where [`is_live`] finds it.
+/// Encodes a tally without its id, which is in the key. `withdrawn` is the last byte, so that [`is_live`] need not decode the rest.
 fn pack_tally(tally: &Tally) -> Vec<u8> {
     let Tally { id: _, qty, place, occurred, stated, revision, withdrawn, by } = tally;
     codec::encode(&(qty, place, occurred, stated, revision, by, withdrawn))
@@ -291,11 +294,12 @@ fn unpack_tally(key: &[u8], value: &[u8]) -> Tally {
     Tally { id: stored_id(split_key(key).1), qty, place, occurred, stated, revision, withdrawn, by }
 }
 
+/// Whether a packed tally is not withdrawn.
 fn is_live(packed_tally: &[u8]) -> bool {
     packed_tally.last() == Some(&0)
 }
 
-/// Goes through the codec, because an id's constructor would normalize the text.
+/// Rebuilds an id from the bytes of a key. It goes through the codec, because an id's constructor would normalize the text.
 fn stored_id<T: DeserializeOwned>(text: &[u8]) -> T {
     decode(&codec::encode(str::from_utf8(text).expect("a key consists of ids")))
 }
@@ -307,7 +311,6 @@ fn decode<T: DeserializeOwned>(bytes: &[u8]) -> T {
 /// The stocktakes by id. The map and each stocktake are shared with snapshots until they are next written.
 pub type StocktakeMap = Arc<BTreeMap<StocktakeId, Arc<Stocktake>>>;
 
-/// All stocktakes, with the indexes of their progress.
 #[derive(Default)]
 pub struct Stocktakes {
     by_id: StocktakeMap,
@@ -336,6 +339,7 @@ impl Stocktakes {
         self.by_store.get(store).into_iter().flat_map(move |ids| ids.range(later)).copied()
     }
 
+    /// The number of a store's stocktakes that have not ended.
     pub fn active_in(&self, store: &StoreId) -> usize {
         self.active.get(store).map_or(0, BTreeSet::len)
     }
@@ -363,7 +367,7 @@ impl Stocktakes {
         self.digest
     }
 
-    /// Stores a record in place of the one with its key. Returns false if it precedes its stocktake's header.
+    /// Upserts a record and updates the digest. A header creates its stocktake. Returns false for another record of an unknown one.
     pub fn put(&mut self, id: StocktakeId, record: StocktakeRecord) -> bool {
         let added = record.digest(id);
         if let StocktakeRecord::Header(header) = &record {

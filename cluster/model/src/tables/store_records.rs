@@ -12,7 +12,7 @@ pub type StoreRecordMap = Arc<BTreeMap<StoreId, StoreRecord>>;
 #[derive(Default)]
 pub struct StoreRecords {
     by_store: StoreRecordMap,
-    /// By interned number, because every reservation asks.
+    /// Each store's state by its interned number, because every reservation reads it.
     states: Vec<TradingState>,
     closed: BTreeSet<u32>,
     changes: BTreeSet<(UtcMillis, StoreId)>,
@@ -38,7 +38,7 @@ impl StoreRecords {
         &self.closed
     }
 
-    /// The store whose state changes next, and when.
+    /// The earliest scheduled start or end of a pause, with its store.
     #[inline]
     pub fn next_change(&self) -> Option<&(UtcMillis, StoreId)> {
         self.changes.first()

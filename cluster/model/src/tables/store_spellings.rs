@@ -25,7 +25,7 @@ impl StoreSpellings {
         }
     }
 
-    /// The ids with the same key as `store`, in ascending order.
+    /// The known ids that differ from `store` at most in case, accents or spaces, in ascending order.
     pub fn of(&self, store: &StoreId) -> &[StoreId] {
         self.0.get(&store.look_alike_key()).map_or(&[], Vec::as_slice)
     }

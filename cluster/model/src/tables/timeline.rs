@@ -58,8 +58,7 @@ impl StatedChange {
     }
 }
 
-/// Records how much history is gone: the sales and receipts evicted from the timeline's window, and when the ledger was last
-/// trimmed.
+/// Records how much history is gone: the sales and receipts evicted from the timeline's window, and when the ledger was last trimmed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Horizon {
     evicted_changes: u64,
@@ -74,6 +73,7 @@ impl Horizon {
     }
 }
 
+/// Hashes a record with its `id`. A default record hashes to 0, so that it is the same as an absent one.
 fn digest_unless_default<T: Default + PartialEq + Serialize>(
     kind: DigestKind,
     record: &T,
@@ -120,7 +120,7 @@ impl Timeline {
         self.set_row(sum, row, RowTimes { latest_count: time.into(), ..self.of_row(row.0) });
     }
 
-    /// Gives a new row the times of the row `old`, whose history it continues.
+    /// Copies the times of the row `old` to a new row that continues its history.
     pub fn inherit(&mut self, sum: &mut u128, row: (RowSlot, RowNames), old: RowSlot) {
         self.set_row(sum, row, self.of_row(old));
     }
@@ -130,7 +130,7 @@ impl Timeline {
         self.set_row(sum, row, RowTimes::default());
     }
 
-    /// Records that the movement `seq` changed a row's on hand by `delta` at a stated time.
+    /// Records that movement `seq` changed a row's on hand by `delta` at a time that the store stated. A full window evicts its oldest.
     pub fn push_change(
         &mut self,
         sum: &mut u128,
@@ -161,8 +161,8 @@ impl Timeline {
         self.push_change(sum, row, seq, UtcMillis(0), 0);
     }
 
-    /// The net quantity of the row's sales and receipts that were committed after sequence number `read_at` and whose
-    /// store-reported time is at or before `time`.
+    /// The net change of the row that was committed after the leader's look-up at `read_at`, but occurred at or before `time`. A count at
+    /// `time` includes it although the look-up missed it. Fails if the window cannot tell, so that the look-up must be repeated.
     pub fn stated_since(&self, row: RowSlot, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
         let (mut number, mut sum) = (self.of_row(row).last_stated, 0);
         while let Some(change) = self.change(number) {
@@ -180,6 +180,7 @@ impl Timeline {
         if number != 0 && self.horizon.last_evicted > read_at { Err(BeyondWindow) } else { Ok(sum) }
     }
 
+    /// The change with this number, or `None` if it has been evicted or the number is 0.
     fn change(&self, number: u64) -> Option<&StatedChange> {
         let position = number.checked_sub(self.horizon.evicted_changes + 1)?;
         self.window.get(usize::try_from(position).ok()?)
@@ -245,6 +246,7 @@ impl Timeline {
         self.window.iter().copied()
     }
 
+    /// The record of evicted and trimmed history for a snapshot, or `None` if there is nothing to store.
     pub fn horizon(&self) -> Option<Horizon> {
         Some(self.horizon).filter(|horizon| *horizon != Horizon::default())
     }
@@ -266,8 +268,7 @@ impl Timeline {
         is_new
     }
 
-    /// Appends a sale or receipt from a snapshot to the window of recent changes. Returns false if it is out of order or the window
-    /// is full.
+    /// Appends a change from a snapshot to the window. Returns false if it is out of order or the window overflows.
     pub fn restore_change(&mut self, change: StatedChange) -> bool {
         let last = self.window.back().map_or(Seq(0), |last| last.seq);
         self.window.push_back(change);
@@ -304,7 +305,7 @@ impl CountTime {
         }
     }
 
-    /// What the count's sender stated: its time, its ledger record, and whether that is only the last that it had seen.
+    /// Recovers the fields of the count's request: its time, its `as_of_seq`, and whether that is only the last record its sender saw.
     pub(crate) fn as_stated(self) -> (Option<UtcMillis>, Option<Seq>, bool) {
         match self {
             Self::Stated(at) => (Some(at), None, false),
@@ -314,7 +315,8 @@ impl CountTime {
         }
     }
 
-    /// Whether the counted quantity includes a movement.
+    /// Whether the count already reflects the movement `original`. A movement with a stated time is compared by that time. One without is
+    /// compared by sequence number or commit time, depending on what the count's sender stated.
     pub(crate) fn includes(self, original: &Original, clock: (UtcMillis, i64)) -> bool {
         match (self, original.occurred_at) {
             (Self::Committed { seq, .. }, _) if original.seq <= seq => true,

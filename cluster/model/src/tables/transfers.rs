@@ -26,7 +26,6 @@ use crate::{
 const MAX_OPEN_PER_REFERENCE: usize = 16;
 pub const MAX_ENDED_PER_REFERENCE: usize = 8;
 
-/// A stored transfer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transfer {
     pub id: TransferId,
@@ -94,6 +93,7 @@ impl Transfer {
         self.detail.as_ref().is_some_and(|detail| detail.is_delivery)
     }
 
+    /// The fields that are encoded separately from the detail (blocked goods and excess units), or `None` if neither is set.
     pub fn extension(&self) -> Option<TransferExtension> {
         self.detail.as_ref()?.extension()
     }
@@ -112,7 +112,7 @@ impl Transfer {
         self.ended_at.is_none() && self.blocked().is_none() && !self.is_request()
     }
 
-    /// Whether it was requested and has not been shipped. It may have been cancelled.
+    /// Whether this is a request: a transfer that was asked for and never shipped. It may be open or cancelled.
     pub const fn is_request(&self) -> bool {
         self.qty == 0 && self.tagged.requested.is_some()
     }
@@ -195,16 +195,17 @@ struct Arrivals {
     slots: BTreeSet<(u32, TransferSlot)>,
 }
 
+/// The hash by which a reference is indexed, or 0 for none. All spellings of a reference, such as `ALB-080` and `alb 80`, share it.
 pub fn hash_of(reference: Option<&Reference>) -> u32 {
     reference.map_or(0, |reference| xxh3_64(spelling_key(reference.as_str()).as_bytes()) as u32)
 }
 
+/// The transfer's key in `Transfers::by_reference`, or `None` if it has no reference or has not been shipped.
 fn reference_key(transfer: &Transfer) -> Option<(RowSlot, u32, bool, u64)> {
     let reference = transfer.tagged.reference.as_ref().filter(|_| !transfer.is_request())?;
     Some((transfer.to, hash_of(Some(reference)), transfer.ended_at.is_none(), transfer.made_seq))
 }
 
-/// The table of transfers, its indexes and the per-item totals.
 #[derive(Default)]
 pub struct Transfers {
     transfers: Slab<Transfer, TransferSlot>,
@@ -214,7 +215,7 @@ pub struct Transfers {
     dated: SumTree<(RowSlot, i64)>,
     /// The transfers with incoming goods, by the slot of their destination row.
     arriving: BTreeMap<RowSlot, Arrivals>,
-    /// By row slot, whether `arriving` has the row. Every view of a row asks, and most rows expect nothing.
+    /// By row slot, whether `arriving` has the row. It saves a tree look-up in every view of a row, since most rows expect nothing.
     has_arrivals: Vec<bool>,
     /// The quantity in transit to or from each row, by row slot. It is a `u128` because many stores can send to one row, so the sum
     /// can exceed `MAX_TOTAL`.
@@ -336,13 +337,13 @@ impl Transfers {
 
     /// Like `arriving_at`, for the transfers whose reference has the same hash as `reference`.
     pub fn arriving_with(&self, row: RowSlot, reference: &Reference) -> impl Iterator<Item = &Transfer> {
-        let (arrivals, hash) = (self.arrivals(row).into_iter(), hash_of(Some(reference)));
-        arrivals
-            .flat_map(move |it| it.slots.range((hash, TransferSlot::default())..=(hash, TransferSlot::MAX)))
-            .map(|&(_, ix)| self.get(ix))
+        let hash = hash_of(Some(reference));
+        let keys = (hash, TransferSlot::default())..=(hash, TransferSlot::MAX);
+        let matching = self.arrivals(row).map(|arrivals| arrivals.slots.range(keys));
+        matching.into_iter().flatten().map(|&(_, ix)| self.get(ix))
     }
 
-    /// The oldest open and the newest ended transfers to a row that have `reference`, however it is spelled.
+    /// The transfers to `row` that a receipt with `reference`, in any spelling, may belong to: the 16 oldest open and 8 newest ended.
     pub fn with_reference(&self, row: RowSlot, reference: &Reference) -> impl Iterator<Item = TransferSlot> {
         let hash = hash_of(Some(reference));
         let range =
@@ -351,12 +352,11 @@ impl Transfers {
             range(true).take(MAX_OPEN_PER_REFERENCE).chain(range(false).rev().take(MAX_ENDED_PER_REFERENCE));
         let key = spelling_key(reference.as_str());
         let has_key = move |known: &Reference| spelling_key(known.as_str()) == key;
-        found
-            .map(|(_, ix)| *ix)
-            .filter(move |&ix| self.get(ix).tagged.reference.as_ref().is_some_and(&has_key))
+        let slots = found.map(|(_, ix)| *ix);
+        slots.filter(move |&ix| self.get(ix).tagged.reference.as_ref().is_some_and(&has_key))
     }
 
-    /// The units that are expected at a row within `times`, capped at `MAX_TOTAL`.
+    /// The units expected at `row` within `times`, capped at `MAX_TOTAL`: those due by the range's end, less those due before its start.
     pub fn due_within(&self, row: RowSlot, times: impl RangeBounds<UtcMillis>) -> u64 {
         if self.arrivals(row).is_none() {
             return 0;
@@ -368,7 +368,7 @@ impl Transfers {
         due.saturating_sub(early).min(MAX_TOTAL.into()) as u64
     }
 
-    /// When the dated deliveries to a row will have brought `qty` units, if they do. `qty` must not be 0.
+    /// The earliest date by which the dated transfers to `row` add up to `qty` units, or `None` if they never do. `qty` must not be 0.
     pub fn arrival_of(&self, row: RowSlot, qty: u64) -> Option<UtcMillis> {
         let (to, at) =
             self.dated.key_reaching(self.dated.prefix_sum(|(to, _)| to < row) + u128::from(qty))?;
@@ -380,7 +380,7 @@ impl Transfers {
         self.under_way.get(&row).copied().unwrap_or_default()
     }
 
-    /// The start of the retention window, and the slot, of the ended transfer that is next to be evicted.
+    /// The end time and slot of the next ended transfer to evict.
     pub fn first_ended(&self) -> Option<(ClusterTime, TransferSlot)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
@@ -401,6 +401,7 @@ impl Transfers {
         self.open_requests > 0
     }
 
+    /// The audit totals of the item with this interned number.
     pub fn sums(&self, item: u32) -> ItemSums {
         if (item as usize) < self.sums.len() { *self.sums.get(item) } else { ItemSums::default() }
     }
@@ -418,7 +419,7 @@ impl Transfers {
     }
 }
 
-/// By item, the units that were sent but have not arrived on a row, and are neither in transit nor booked as a shortfall.
+/// For the audit: by item, the units that were sent but have not arrived, are not in transit and are no shortfall. It should be empty.
 pub fn unbalanced_items(
     rows: &RowPages,
     transfers: &Paged<Option<Transfer>>,
@@ -444,21 +445,9 @@ mod tests {
 
     #[test]
     fn in_transit_totals_track_transfer_changes() {
-        let transfer = |id: u64, from, to, qty| Transfer {
-            id: TransferId::from_uuid(Uuid::from_u128(u128::from(id))),
-            content: 0,
-            from: RowSlot::from(from),
-            to: RowSlot::from(to),
-            status: TransferStatus::Shipped,
-            qty,
-            received: 0,
-            shortfall: 0,
-            returned: 0,
-            made_seq: id,
-            last_seq: id,
-            ended_at: None,
-            detail: None,
-            tagged: TaggedTransfer::default(),
+        let transfer = |seq: u64, from: u32, to: u32, qty| {
+            let id = TransferId::from_uuid(Uuid::from_u128(u128::from(seq)));
+            Transfer::shipped((id, 0), (RowSlot::from(from), RowSlot::from(to)), qty, Seq(seq))
         };
         let mut transfers = Transfers::default();
         let first = transfers.insert(transfer(1, 10, 11, 5));

@@ -39,7 +39,7 @@ impl UndoLog {
         self.0 = Some(Vec::new());
     }
 
-    /// Appends a mutation. Outside a transaction it does not call `undo`.
+    /// Appends the record that `undo` builds. Outside a transaction `undo` is not called, so that nothing is cloned.
     #[inline]
     pub fn push(&mut self, undo: impl FnOnce() -> Undo) {
         if let Some(log) = &mut self.0 {

@@ -23,10 +23,9 @@ pub type Components = Arc<[(ItemId, Quantity)]>;
 /// Catalog entries in pages of 4 KiB.
 pub type CatalogPages = Paged<CatalogEntry, 102>;
 
-/// An entry, or the fields that stay after its deletion: its past costs and their unit.
+/// A live entry (`Ok`), or the fields that outlive a deleted one (`Err`): its cost history and the unit of those costs.
 pub type EntryContent<'a> = Result<&'a CatalogItem, &'a TaggedItem>;
 
-/// A stored catalog entry.
 #[derive(Clone)]
 pub struct CatalogEntry {
     /// Lines of text: the item's id, its name, and each code with a tab and its quantity. A deleted entry has only the first. None of
@@ -37,11 +36,12 @@ pub struct CatalogEntry {
 }
 
 impl CatalogEntry {
-    /// Whether the item is a kit, an alias or untracked, so that rows alone do not tell its availability.
+    /// Whether the item has no stock rows of its own, because it is a kit, an alias of a merged item, or untracked.
     pub fn is_rowless(&self) -> bool {
         self.components.is_some() || self.tags().untracked || self.tags().merged_into.is_some()
     }
 
+    /// Packs a live entry, or builds the tombstone of a deleted one.
     pub fn new(id: &ItemId, item: EntryContent<'_>) -> Self {
         let deleted = |kept: &TaggedItem| Self {
             text: id.as_str().into(),
@@ -71,17 +71,18 @@ impl CatalogEntry {
         self.text.split('\n').nth(1)
     }
 
-    /// The tagged fields, which have their defaults if the entry is deleted.
+    /// The optional fields, such as cost, unit and stop-sale. A deleted entry reports the defaults, although it keeps its cost history.
     pub fn tags(&self) -> &TaggedItem {
         let is_live = |tags: &&TaggedItem| !tags.has_cost_history() || self.name().is_some();
         self.tagged.as_deref().filter(is_live).unwrap_or(&TaggedItem::NONE)
     }
 
-    /// The tagged fields, or those that have stayed after the entry's deletion.
+    /// Like [`Self::tags`], but a deleted entry returns the fields that it has kept, such as its cost history.
     pub fn kept_tags(&self) -> &TaggedItem {
         self.tagged.as_deref().unwrap_or(&TaggedItem::NONE)
     }
 
+    /// Parses the item's barcodes from `text`, each with the number of units that it stands for.
     fn codes(&self) -> impl Iterator<Item = (&str, Quantity)> {
         self.text.split('\n').skip(2).filter_map(|line| {
             let (code, qty) = line.split_once('\t')?;
@@ -89,7 +90,7 @@ impl CatalogEntry {
         })
     }
 
-    /// The id, the name and the codes.
+    /// The texts that a catalog search matches: the id, the name and each code.
     pub fn searched_fields(&self) -> impl Iterator<Item = &str> {
         self.text.split('\n').filter_map(|line| line.split('\t').next())
     }
@@ -118,7 +119,6 @@ pub fn labels_digest(rules: &[ScaleLabel]) -> u128 {
     if rules.is_empty() { 0 } else { digest::hash(DigestKind::ScaleLabels, &codec::encode(&rules)) }
 }
 
-/// The table of catalog entries and its indexes.
 #[derive(Default)]
 pub struct Catalog {
     entries: CatalogPages,
@@ -144,6 +144,7 @@ pub struct Catalog {
     pub revisions: CatalogRevisions,
 }
 
+/// Removes slot `ix` from the set of `item`, which must contain it, and drops the set if it would become empty.
 fn remove_slot(index: &mut BTreeMap<ItemId, BTreeSet<u32>>, item: &ItemId, ix: u32) {
     match index.get_mut(item) {
         Some(slots) if slots.len() > 1 => _ = slots.remove(&ix),
@@ -218,7 +219,7 @@ impl Catalog {
         &self.scale_labels
     }
 
-    /// Replaces the rules, and returns what that adds to the digest.
+    /// Replaces the scale-label rules, and returns the change that the caller must add to the state's digest.
     pub fn set_scale_labels(&mut self, rules: Vec<ScaleLabel>) -> u128 {
         let change = labels_digest(&rules).wrapping_sub(labels_digest(&self.scale_labels));
         (self.scale_labels, self.digest) = (rules, self.digest.wrapping_add(change));
@@ -236,13 +237,10 @@ impl Catalog {
         if self.has_kits() { self.entries.get(self.slot(item)?).components.as_ref() } else { None }
     }
 
-    /// The components of each kit that has `item`.
+    /// The component list of each kit that contains `item`.
     pub fn kits_with(&self, item: &ItemId) -> impl Iterator<Item = &Components> {
-        self.kits_with
-            .get(item)
-            .into_iter()
-            .flatten()
-            .filter_map(|&ix| self.entries.get(ix).components.as_ref())
+        let slots = self.kits_with.get(item).into_iter().flatten();
+        slots.filter_map(|&ix| self.entries.get(ix).components.as_ref())
     }
 
     pub fn kit_entries_with(&self, item: &ItemId) -> impl Iterator<Item = CatalogItem> {
@@ -253,7 +251,7 @@ impl Catalog {
         self.kits_with.contains_key(item)
     }
 
-    /// The entry that has `code` in any form, and the number of units that the code stands for.
+    /// Finds the entry with this barcode, and the units that one scan stands for. All encodings of one GTIN match each other.
     pub fn find_code(&self, code: &str) -> Option<(&CatalogEntry, Quantity)> {
         let key = key_of(code);
         let qty_in = |ix: u32| self.entries.get(ix).codes().find(|(code, _)| key_of(code) == key);
@@ -261,7 +259,7 @@ impl Catalog {
         Some((self.entries.get(ix), qty_in(ix)?.1))
     }
 
-    /// Stores the entry of `id`, or deletes it. The caller has checked that no other item has its codes.
+    /// Stores the entry of `id`, or a tombstone if `item` is `Err`. The caller has checked that no other item has its codes.
     pub fn set(&mut self, id: &ItemId, item: EntryContent<'_>) {
         let entry = CatalogEntry::new(id, item);
         let ix = if let Some(ix) = self.slot(id) {
@@ -294,9 +292,9 @@ impl Catalog {
             self.rowless_digest = self.rowless_digest.wrapping_add(entry.digest());
         }
         let Some(components) = &entry.components else { return };
-        components
-            .iter()
-            .for_each(|(item, _)| _ = self.kits_with.entry(item.clone()).or_default().insert(ix));
+        for (item, _) in components.iter() {
+            self.kits_with.entry(item.clone()).or_default().insert(ix);
+        }
     }
 
     fn remove_from_indexes(&mut self, ix: u32) {

@@ -1,4 +1,4 @@
-//! Numbers the catalog's changes, so that a copy can ask any member for the entries that changed since it was made.
+//! Numbers the catalog's changes, so that a client with a cached catalog can ask any member for the entries that have changed since.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ impl CatalogRevisions {
         self.slots.last_key_value().map_or(0, |(&revision, _)| revision)
     }
 
-    /// Gives an entry the next revision, and returns what that adds to the digest.
+    /// Assigns the next revision to the entry in `slot`, and returns the change that the caller must add to the digest.
     pub fn raise(&mut self, slot: u32) -> u128 {
         while self.by_slot.len() <= slot as usize {
             self.by_slot.push(0);
@@ -41,7 +41,7 @@ impl CatalogRevisions {
         digest(slot, new).wrapping_sub(digest(slot, old))
     }
 
-    /// Appends the next slot's revision from a snapshot. Returns false if another slot has it.
+    /// Appends the next slot's revision from a snapshot. Returns false if the revision is a duplicate, which means corruption.
     pub fn restore(&mut self, revision: u64) -> bool {
         let slot = self.by_slot.push(revision);
         revision == 0 || self.slots.insert(revision, slot).is_none()

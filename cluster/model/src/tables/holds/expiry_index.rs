@@ -31,7 +31,7 @@ pub struct HoldSortKey {
 }
 
 impl HoldSortKey {
-    /// The greatest key with time `at`.
+    /// The greatest key with time `at`, for use as an inclusive upper bound.
     pub const fn last_at(at: ClusterTime) -> Self {
         Self { at, made_seq: u64::MAX, ix: HoldSlot::MAX }
     }
@@ -49,7 +49,7 @@ pub struct ExpiryIndex {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct IndexedLine {
     row: RowSlot,
-    turn: HoldSortKey,
+    key: HoldSortKey,
     qty: u64,
 }
 
@@ -61,11 +61,13 @@ struct OverdueTotal {
 }
 
 impl ExpiryIndex {
-    /// The quantity that a row's overdue lines reserve at `now`. `now` must not decrease between calls.
+    /// The units that overdue holds reserve on `row` at `now`, which must not decrease between calls. Only lines that became overdue since
+    /// the last call are added to the cached total.
     pub fn units_due(&mut self, row: RowSlot, now: ClusterTime) -> u64 {
-        let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), HoldSortKey::last_at(now));
-        let new = self.after(row, known.upto).take_while(|line| line.turn <= upto);
-        let units = known.units + new.map(|line| line.qty).sum::<u64>();
+        let cached = self.sums.get(&row).copied().unwrap_or_default();
+        let upto = HoldSortKey::last_at(now);
+        let newly_due = self.after(row, cached.upto).take_while(|line| line.key <= upto);
+        let units = cached.units + newly_due.map(|line| line.qty).sum::<u64>();
         if units > 0 {
             self.sums.insert(row, OverdueTotal { units, upto });
         }
@@ -74,23 +76,22 @@ impl ExpiryIndex {
 
     /// The key of the earliest indexed hold on a row, whether or not it is overdue.
     pub fn first(&self, row: RowSlot) -> Option<HoldSortKey> {
-        self.after(row, HoldSortKey::default()).next().map(|line| line.turn)
+        self.after(row, HoldSortKey::default()).next().map(|line| line.key)
     }
 
     /// Adds a line that is not yet indexed.
-    pub fn insert(&mut self, row: RowSlot, turn: HoldSortKey, qty: u64) {
+    pub fn insert(&mut self, row: RowSlot, key: HoldSortKey, qty: u64) {
         let list = bucket_of(row);
         if self.lists.len() <= list {
             self.lists.resize_with(list + 1, SortedSet::default);
         }
-        self.lists[list].insert(IndexedLine { row, turn, qty });
-        if let Some(sum) = self.sums.get_mut(&row).filter(|sum| turn <= sum.upto) {
+        self.lists[list].insert(IndexedLine { row, key, qty });
+        if let Some(sum) = self.sums.get_mut(&row).filter(|sum| key <= sum.upto) {
             sum.units += qty;
         }
     }
 
-    /// Adds lines that are not yet indexed, each as row, key and quantity. It prefetches their buckets so that cache misses
-    /// overlap.
+    /// Adds lines that are not yet indexed, each as row, key and quantity. It prefetches their buckets so that cache misses overlap.
     pub fn extend(&mut self, mut lines: impl Iterator<Item = (RowSlot, HoldSortKey, u64)>) {
         let mut next = Vec::new();
         loop {
@@ -101,17 +102,16 @@ impl ExpiryIndex {
             for &(row, ..) in &next {
                 black_box(self.lists.get(bucket_of(row)).and_then(SortedSet::last).map(|line| line.row));
             }
-            for (row, turn, qty) in next.drain(..) {
-                self.insert(row, turn, qty);
+            for (row, key, qty) in next.drain(..) {
+                self.insert(row, key, qty);
             }
         }
     }
 
-    /// Removes an indexed line.
-    pub fn remove(&mut self, row: RowSlot, turn: HoldSortKey, qty: u64) {
-        self.lists[bucket_of(row)].remove(&IndexedLine { row, turn, qty });
+    pub fn remove(&mut self, row: RowSlot, key: HoldSortKey, qty: u64) {
+        self.lists[bucket_of(row)].remove(&IndexedLine { row, key, qty });
         if let Entry::Occupied(mut sum) = self.sums.entry(row)
-            && turn <= sum.get().upto
+            && key <= sum.get().upto
         {
             sum.get_mut().units -= qty;
             if sum.get().units == 0 {
@@ -120,10 +120,10 @@ impl ExpiryIndex {
         }
     }
 
-    /// The indexed hold lines on `row` whose sort key is greater than `turn`, in deadline order.
-    fn after(&self, row: RowSlot, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
+    /// The indexed hold lines on `row` whose sort key is greater than `key`, in deadline order.
+    fn after(&self, row: RowSlot, key: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
         let list = self.lists.get(bucket_of(row)).into_iter();
-        let lines = list.flat_map(move |list| list.after(IndexedLine { row, turn, qty: u64::MAX }));
+        let lines = list.flat_map(move |list| list.after(IndexedLine { row, key, qty: u64::MAX }));
         lines.take_while(move |line| line.row == row)
     }
 }

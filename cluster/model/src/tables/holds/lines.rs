@@ -52,10 +52,11 @@ pub struct Undivided {
 const _: () = assert!(size_of::<Undivided>() == 12);
 
 impl Undivided {
+    /// The compact form of `line`, or `None` if it would lose information.
     fn of(line: &HoldLine) -> Option<Self> {
         let (row, qty) = (line.row, U56::try_from(line.granted).ok()?);
-        let places = [LineState::Reserved, LineState::Confirmed, LineState::Released, LineState::Expired];
-        let undivided = places.map(|whole| Self { row, qty, whole });
+        let states = [LineState::Reserved, LineState::Confirmed, LineState::Released, LineState::Expired];
+        let undivided = states.map(|whole| Self { row, qty, whole });
         undivided.into_iter().find(|undivided| HoldLine::from(*undivided) == *line)
     }
 }
@@ -63,7 +64,7 @@ impl Undivided {
 impl From<Undivided> for HoldLine {
     fn from(Undivided { row, qty, whole }: Undivided) -> Self {
         let qty = qty.get();
-        let all_if = |there: LineState| if whole == there { qty } else { 0 };
+        let all_if = |state: LineState| if whole == state { qty } else { 0 };
         Self {
             row,
             requested: qty,
@@ -98,6 +99,7 @@ impl HoldLines {
         Undivided::of(&line).map_or_else(|| Self::Divided([line].into()), Self::One)
     }
 
+    /// Stores the lines in compact form if all of them allow it, and otherwise all in full form.
     fn several(mut lines: impl Iterator<Item = HoldLine>) -> Self {
         let mut undivided = Vec::with_capacity(lines.size_hint().0);
         while let Some(line) = lines.next() {

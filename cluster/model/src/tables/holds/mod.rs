@@ -60,7 +60,7 @@ impl From<Deadline> for Option<ClusterTime> {
     }
 }
 
-/// Builds the public view of a hold.
+/// Builds the public view of a hold. `reason` is that of a block, and `row_key` resolves a row's slot to its store and item.
 pub fn view(
     hold: &Hold,
     reason: Option<Reason>,
@@ -77,13 +77,14 @@ pub fn view(
         expired: line.expired(),
     });
     let deadline = hold.deadline();
-    let left = |deadline: ClusterTime| if hold.ended_by.is_some() { 0 } else { deadline.since(clock.now) };
+    let remaining_ms =
+        |deadline: ClusterTime| if hold.ended_by.is_some() { 0 } else { deadline.since(clock.now) };
     HoldView {
         hold: hold.id,
         status: hold.status(),
         expires_at: deadline,
         expires_at_utc: deadline.map(|at| at.to_utc(clock.utc_offset_ms.unwrap_or_default())),
-        expires_in_ms: deadline.map(left),
+        expires_in_ms: deadline.map(remaining_ms),
         owner: hold.owner.clone(),
         order: hold.order,
         lines: lines.collect(),
@@ -91,7 +92,6 @@ pub fn view(
     }
 }
 
-/// A stored hold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hold {
     pub id: HoldId,
@@ -174,17 +174,15 @@ impl Hold {
         self.order.is_none() && self.kind == HoldKind::Reservation
     }
 
-    /// Whether the hold is indexed only once a list needs it. Few lists ask for carts or for the holds of ended orders.
+    /// Whether the hold is in `Holds::lazy_lists`. Carts and the holds of ended orders are rarely listed, so they are indexed on demand.
     pub fn is_listed_lazily(&self) -> bool {
         self.is_cart() || (self.order.is_some() && self.ended_by.is_some())
     }
 
-    /// The hold's position in the lists.
+    /// The key by which hold lists are sorted: the end time, or the deadline while the hold is open, and then the creation order.
     pub fn list_key(&self) -> HoldListKey {
-        (
-            if self.ended_by.is_some() { self.ended_at } else { self.deadline().unwrap_or(NEVER) },
-            self.made_seq,
-        )
+        let at = if self.ended_by.is_some() { self.ended_at } else { self.deadline().unwrap_or(NEVER) };
+        (at, self.made_seq)
     }
 
     /// Whether this is an order's current hold, which is evicted only together with the order.
@@ -192,7 +190,7 @@ impl Hold {
         self.order.is_some() && self.ended_by != Some(EndedBy::Replacement)
     }
 
-    /// The part of a hold's digest that covers its kind.
+    /// The part of a hold's digest that covers its kind. It is 0 for a plain reservation.
     #[inline]
     pub fn kind_digest(id: HoldId, kind: HoldKind) -> u128 {
         match kind {
@@ -204,7 +202,7 @@ impl Hold {
         }
     }
 
-    /// The part of a forced hold's digest that says so.
+    /// The term that a hold adds to its digest while `is_forced` is set.
     pub fn forced_digest(id: HoldId) -> u128 {
         DigestInput::new().wide(id.uuid().as_u128()).hash(DigestKind::ForcedHold)
     }
@@ -226,9 +224,10 @@ impl Hold {
         let head = head.wrapping_add(Self::kind_digest(self.id, self.kind));
         let head = if self.is_forced { head.wrapping_add(Self::forced_digest(self.id)) } else { head };
         let head = head.wrapping_add(self.terms.digest(self.id));
-        (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
+        (0_u64..).zip(self.lines.iter()).fold(head, |sum, (position, line)| {
             let row = names(line.row);
-            let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];
+            let numbers =
+                [position, line.requested, line.granted, line.reserved, line.confirmed, line.released];
             let mut line = DigestInput::new();
             line.wide(id).wide(row.store).wide(row.item).numbers(&numbers);
             sum.wrapping_add(line.hash(DigestKind::HoldLine))
@@ -286,7 +285,6 @@ pub type HoldListKey = (ClusterTime, u64);
 
 const NOT_POISONED: &str = "no reader panics while it indexes holds";
 
-/// The table of holds and its indexes.
 #[derive(Default)]
 pub struct Holds {
     holds: Slab<Hold, HoldSlot>,
@@ -326,6 +324,7 @@ impl Holds {
         self.holds.find(id.uuid())
     }
 
+    /// The probable slot of a hold, for prefetching. It reads only the hash index, so a collision can return another hold's slot.
     pub fn glance(&self, id: HoldId) -> Option<HoldSlot> {
         self.holds.glance(id.uuid())
     }
@@ -357,7 +356,7 @@ impl Holds {
         self.holds.remove(ix)
     }
 
-    /// An order is listed by the lines of its hold, so `lists` learns of every change of that.
+    /// Marks the hold's list entries as stale. `lists` is told of every hold that is not a cart, because orders are listed by their holds.
     #[inline]
     fn mark_changed(&mut self, ix: HoldSlot) {
         let hold = self.holds.get(ix);
@@ -374,8 +373,8 @@ impl Holds {
         self.mark_changed(ix);
         let hold = self.holds.get(ix);
         self.waiting.add(hold);
-        if let Some(place) = ended_as(hold) {
-            self.ended_as[place] += 1;
+        if let Some(status) = ended_as(hold) {
+            self.ended_as[status] += 1;
             self.ended_bytes += hold.accounted_bytes();
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
@@ -383,13 +382,13 @@ impl Holds {
         } else if hold.ended_by.is_some() {
             self.ended.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
-            let turn = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
-            self.deadlines.insert(turn);
+            let key = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
+            self.deadlines.insert(key);
             self.lines += hold.lines.len();
-            self.due += u64::from(turn <= self.counted);
-            if turn <= self.listed {
+            self.due += u64::from(key <= self.counted);
+            if key <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
-                    self.expiry_index.insert(row, turn, qty);
+                    self.expiry_index.insert(row, key, qty);
                 }
             }
         } else {
@@ -401,8 +400,8 @@ impl Holds {
         self.mark_changed(ix);
         let hold = self.holds.get(ix);
         self.waiting.remove(hold);
-        if let Some(place) = ended_as(hold) {
-            self.ended_as[place] -= 1;
+        if let Some(status) = ended_as(hold) {
+            self.ended_as[status] -= 1;
             self.ended_bytes -= hold.accounted_bytes();
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
@@ -410,13 +409,13 @@ impl Holds {
         } else if hold.ended_by.is_some() {
             self.ended.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
-            let turn = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
-            self.deadlines.remove(&turn);
+            let key = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
+            self.deadlines.remove(&key);
             self.lines -= hold.lines.len();
-            self.due -= u64::from(turn <= self.counted);
-            if turn <= self.listed {
+            self.due -= u64::from(key <= self.counted);
+            if key <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
-                    self.expiry_index.remove(row, turn, qty);
+                    self.expiry_index.remove(row, key, qty);
                 }
             }
         } else {
@@ -429,12 +428,13 @@ impl Holds {
     pub fn advance_to(&mut self, now: ClusterTime) {
         let step_ms = now.since(self.now).min(MAX_STEP_MS);
         self.now = now;
-        let (mut new, last) = (0, HoldSortKey::last_at(now));
+        let last = HoldSortKey::last_at(now);
+        let mut new = 0;
         if self.next_due().is_some_and(|(deadline, _)| deadline <= now) {
-            let due = self.deadlines.after(self.counted).take_while(|turn| **turn <= last);
-            for &turn in due.take(MAX_COUNTED_PER_ENTRY) {
+            let due = self.deadlines.after(self.counted).take_while(|key| **key <= last);
+            for &key in due.take(MAX_COUNTED_PER_ENTRY) {
                 new += 1;
-                self.counted = turn;
+                self.counted = key;
             }
         }
         self.due += new as u64;
@@ -461,16 +461,16 @@ impl Holds {
     /// The time at which to start adding holds to the expiry index ahead of their deadlines, or `None` if at most `BURST_THRESHOLD`
     /// holds with a deadline are unindexed.
     fn burst_indexing_start(&self) -> Option<ClusterTime> {
-        let crowd = self.deadlines.after(self.listed).nth(BURST_THRESHOLD)?.at;
-        Some(ClusterTime(crowd.0.saturating_sub(self.lead_ms())))
+        let burst_deadline = self.deadlines.after(self.listed).nth(BURST_THRESHOLD)?.at;
+        Some(ClusterTime(burst_deadline.0.saturating_sub(self.lead_ms())))
     }
 
     /// The deadline and slot of the open hold that expires first.
     pub fn next_due(&self) -> Option<(ClusterTime, HoldSlot)> {
-        self.deadlines.first().map(|turn| (turn.at, turn.ix))
+        self.deadlines.first().map(|key| (key.at, key.ix))
     }
 
-    /// The quantity that overdue open holds still reserve on `row`.
+    /// The units that overdue open holds still reserve on `row`. It takes `&mut self` because it first indexes all overdue holds.
     pub fn due_on(&mut self, row: RowSlot) -> u64 {
         self.index_by_row(self.now, usize::MAX);
         self.expiry_index.units_due(row, self.now)
@@ -479,33 +479,30 @@ impl Holds {
     /// The overdue open hold on `row` with the earliest deadline.
     pub fn next_due_on(&mut self, row: RowSlot) -> Option<HoldSlot> {
         self.index_by_row(self.now, usize::MAX);
-        self.expiry_index
-            .first(row)
-            .filter(|turn| *turn <= HoldSortKey::last_at(self.now))
-            .map(|turn| turn.ix)
+        let first = self.expiry_index.first(row)?;
+        (first <= HoldSortKey::last_at(self.now)).then_some(first.ix)
     }
 
-    /// Adds the lines of open holds that are due by `until` to the per-row expiry index. Stops after at least `lines` hold lines.
+    /// Adds open holds that are due by `until` to the per-row expiry index, earliest first, until the budget of `lines` is used up.
     fn index_by_row(&mut self, until: ClusterTime, mut lines: usize) {
         if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
         }
-        let holds = self.deadlines.after(self.listed).map_while(|&turn| {
-            if lines == 0 || turn > HoldSortKey::last_at(until) {
+        let holds = self.deadlines.after(self.listed).map_while(|&key| {
+            if lines == 0 || key > HoldSortKey::last_at(until) {
                 return None;
             }
-            let hold = self.holds.get(turn.ix);
-            self.listed = turn;
+            let hold = self.holds.get(key.ix);
+            self.listed = key;
             lines = lines.saturating_sub(hold.lines.len());
-            Some(hold.reserved_lines().map(move |(row, qty)| (row, turn, qty)))
+            Some(hold.reserved_lines().map(move |(row, qty)| (row, key, qty)))
         });
         self.expiry_index.extend(holds.flatten());
     }
 
-    /// The start of the retention window, and the slot, of the ended hold that is next to be evicted. Holds that are retained as
-    /// long as their order are excluded.
+    /// The end time and slot of the next ended hold to evict. Holds that are retained with their order are excluded.
     pub fn first_ended(&self) -> Option<(ClusterTime, HoldSlot)> {
-        self.ended.first().map(|turn| (turn.at, turn.ix))
+        self.ended.first().map(|key| (key.at, key.ix))
     }
 
     /// The memory that ended holds count against the limit on recent history.
@@ -526,6 +523,7 @@ impl Holds {
         self.ended_as
     }
 
+    /// Locks the on-demand list index of open holds, or of ended ones. The caller must refresh its `changed` slots before reading it.
     pub fn lazy_lists(&self, of_ended: bool) -> MutexGuard<'_, ListIndex<HoldListKey, HoldSlot>> {
         self.lazy_lists[usize::from(of_ended)].lock().expect(NOT_POISONED)
     }
@@ -549,19 +547,19 @@ impl Holds {
         self.next_due().is_some_and(|(deadline, _)| deadline <= self.now)
     }
 
-    /// The row of each line that is overdue at the time `by`, which must not be in the past, unless there are more than `most`.
+    /// The row of each hold line that is overdue at `by`, which must not be in the past. `None` if there are more than `most` lines.
     pub fn rows_due_by(&self, by: ClusterTime, most: usize) -> Option<Vec<RowSlot>> {
         if self.due > most as u64 {
             return None;
         }
-        let due = self.deadlines.iter().take_while(|turn| **turn <= HoldSortKey::last_at(by));
-        let lines = due.flat_map(|turn| self.holds.get(turn.ix).lines.iter());
+        let due = self.deadlines.iter().take_while(|key| **key <= HoldSortKey::last_at(by));
+        let lines = due.flat_map(|key| self.holds.get(key.ix).lines.iter());
         Some(Vec::from_iter(lines.map(|line| line.row).take(most + 1))).filter(|rows| rows.len() <= most)
     }
 
     /// Open holds that have a deadline, the earliest first.
     pub fn by_deadline(&self) -> impl Iterator<Item = &Hold> {
-        self.deadlines.iter().map(|turn| self.holds.get(turn.ix))
+        self.deadlines.iter().map(|key| self.holds.get(key.ix))
     }
 
     /// The number of open holds that are past their deadline. It lags behind when many become overdue at once, because each log

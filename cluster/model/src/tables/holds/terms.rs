@@ -1,4 +1,4 @@
-//! What an open hold remembers of its request, and the index of the holds that wait for deliveries.
+//! The options that an open hold keeps from its request, and the per-row totals of holds that accept units still in transit.
 
 use std::collections::BTreeMap;
 
@@ -8,17 +8,17 @@ use crate::tables::digest::DigestInput;
 use crate::tables::{DigestKind, Hold, RowSlot};
 use crate::{HoldId, HoldKind};
 
-/// A hold has these from model version 11 on, until it ends.
+/// The request options that a hold keeps until it ends, from model version 11 on.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldTerms {
-    /// Whether a default decides its deadline. It stays set while a deposit keeps that deadline away.
+    /// Whether the deadline comes from a default TTL. This stays set while a deposit suspends that deadline.
     pub has_default_deadline: bool,
     /// Whether its buyer has agreed to wait for a delivery that is on its way.
     pub accepts_incoming: bool,
 }
 
 impl HoldTerms {
-    /// Their part of the digest of the hold `id`.
+    /// The contribution of these terms to the digest of the hold `id`. It is 0 for the default terms.
     #[inline]
     pub fn digest(self, id: HoldId) -> u128 {
         if self == Self::default() {
@@ -31,7 +31,7 @@ impl HoldTerms {
     }
 }
 
-/// The units of one row whose holds accept incoming ones.
+/// The units that holds with `accepts_incoming` reserve on one row.
 #[derive(Clone, Copy, Default)]
 pub struct Waiting {
     pub reserved: u64,
@@ -62,11 +62,12 @@ impl WaitingUnits {
         }
     }
 
-    fn change(&mut self, hold: &Hold, by: fn(&mut u64, u64)) {
+    /// Applies `update`, an addition or a subtraction, to the totals of each row on which `hold` reserves units.
+    fn change(&mut self, hold: &Hold, update: fn(&mut u64, u64)) {
         for (row, qty) in hold.reserved_lines() {
             let units = self.0.entry(row).or_default();
-            by(&mut units.reserved, qty);
-            by(&mut units.committed, if hold.kind == HoldKind::Committed { qty } else { 0 });
+            update(&mut units.reserved, qty);
+            update(&mut units.committed, if hold.kind == HoldKind::Committed { qty } else { 0 });
             if units.reserved == 0 {
                 self.0.remove(&row);
             }

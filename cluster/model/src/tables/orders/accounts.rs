@@ -1,12 +1,13 @@
-//! An order's money, as one account for each payment. Accounts are derived from the payments and the refunds, and never stored.
+//! An order's money, as one *account* for each payment: what it brought, less its refunds. Accounts are derived, and never stored. An
+//! [`Owed`] names money to be paid back, which is either a whole payment or a refund of a part of one.
 
 use crate::tables::Order;
 use crate::{Amount, OrderDetail, Owed, Payment, PaymentId, PaymentState, Refund};
 
-/// What a payment can still give back.
+/// How much of a payment can still be refunded.
 pub struct Account<'a> {
     pub payment: &'a PaymentId,
-    /// What it brought, less its refunds with an amount. `None` if nobody has said what it brought.
+    /// The payment's amount, less its refunds that state an amount. `None` if the payment's amount is unknown.
     pub rest: Option<Amount>,
     /// Whether it has a refund without an amount, which may take any part of the rest.
     pub has_unpriced: bool,
@@ -19,9 +20,10 @@ impl Account<'_> {
 }
 
 impl Order {
+    /// Computes how much of `payment` can still be refunded. Refunds count against it whether or not they have been paid yet.
     pub fn account<'a>(&self, payment: &'a Payment) -> Account<'a> {
-        let amounts =
-            || self.standing_refunds().filter(|known| known.payment == payment.id).map(|known| known.amount);
+        let refunds = || self.standing_refunds().filter(|refund| refund.payment == payment.id);
+        let amounts = || refunds().map(|refund| refund.amount);
         let claimed =
             amounts().flatten().fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
         Account {
@@ -33,19 +35,19 @@ impl Order {
 
     /// What a payment brought, less the refunds that have been paid from it.
     pub fn unrefunded(&self, payment: &Payment) -> Option<Amount> {
-        let paid = self.refunds().iter().filter(|it| it.payment == payment.id && !it.is_due());
-        let refunded =
-            paid.filter_map(|it| it.amount).fold(0, |sum: u64, it| sum.saturating_add(it.minor_units()));
+        let paid = self.refunds().iter().filter(|refund| refund.payment == payment.id && !refund.is_due());
+        let amounts = paid.filter_map(|refund| refund.amount);
+        let refunded = amounts.fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
         payment.amount.map(|amount| amount.less(refunded))
     }
 
     /// The refunds that draw on a payment and have not been paid, oldest first.
     pub fn unpaid_refunds(&self, payment: &PaymentId) -> Vec<Owed> {
-        let unpaid = self.refunds().iter().filter(|it| it.payment == *payment && it.is_due());
-        unpaid.map(|it| Owed::Refund(it.id.clone())).collect()
+        let unpaid = self.refunds().iter().filter(|refund| refund.payment == *payment && refund.is_due());
+        unpaid.map(|refund| Owed::Refund(refund.id.clone())).collect()
     }
 
-    /// The payment that `owed` is, or draws on.
+    /// The payment behind `owed`: the payment itself, or the one that the refund draws on.
     pub fn payment_of(&self, owed: &Owed) -> Option<&Payment> {
         let id = match owed {
             Owed::Payment(id) => id,
@@ -71,7 +73,8 @@ impl Order {
         }
     }
 
-    /// Whether a refund is of money that has not arrived. A whole payment does not wait, because its authorization can be voided.
+    /// Whether `owed` is a partial refund of a payment that is only authorized, and so must wait for the capture. A refund of a whole
+    /// payment does not wait, because the authorization can be voided instead.
     pub fn awaits_capture(&self, owed: &Owed) -> bool {
         matches!(owed, Owed::Refund(_))
             && !self.tagged.rare.uncaptured.is_empty()
@@ -86,7 +89,7 @@ impl Order {
             && !self.awaits_capture(owed)
     }
 
-    /// The accounts that refunds draw on, in turn: the final payment, and then the deposits, the newest first.
+    /// The accounts in the order in which refunds draw on them: the final payment, and then the deposits, newest first.
     pub fn accounts(&self) -> Vec<Account<'_>> {
         let mut accounts = Vec::from_iter(self.refundable().map(|payment| self.account(payment)));
         #[cfg(feature = "planted-bugs")]
@@ -98,19 +101,20 @@ impl Order {
         accounts
     }
 
-    /// Whether the buyer was promised the price of some lines, which Holdfast does not know.
+    /// Whether paid lines were cancelled without a refund amount. Holdfast knows no prices, so the total that is owed is then unknown.
     pub fn has_unpriced_cancellation(&self) -> bool {
         self.tagged.was_unpriced || self.standing_refunds().any(|refund| refund.amount.is_none())
     }
 
-    /// A chargeback withdraws every due refund of its payment, except before model version 8, when the list stays empty.
+    /// Whether a chargeback of its payment has cancelled this unpaid refund. Before model version 8, `withdrawn` is always empty.
     pub fn is_withdrawn(&self, refund: &Refund) -> bool {
         refund.is_due()
             && !self.tagged.withdrawn.is_empty()
             && self.progress().charged_back.contains(&refund.payment)
     }
 
-    /// Completes a view. A withdrawn refund leaves the lists that released programs read, or they would pay it.
+    /// Adds withdrawn refunds and refund caps to an order's view. Withdrawn refunds move to lists of their own, because older clients pay
+    /// everything that the ordinary lists show as due.
     pub(in crate::tables) fn show_accounts(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
         shown.tagged.withdrawn_refunds =
             shown.refunds.extract_if(.., |refund| self.is_withdrawn(refund)).collect();

@@ -1,4 +1,5 @@
-//! The keys that a refund has had. A provider repeats its first response to a key, so a refund that has failed or shrunk needs a new one.
+//! The idempotency keys under which refunds are sent to the payment provider. Each key is an *attempt*. A provider replays its first
+//! response to a key, so a refund that has failed or whose amount has shrunk needs a new key.
 
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +26,7 @@ impl Order {
         RefundAttempt { of: owed.clone(), hash, amount: self.amount_of(owed), has_ended: false }
     }
 
+    /// The idempotency key of `attempt` as it is sent to the provider. Without a hash, it is the id of the refund or payment.
     pub fn key_of(&self, attempt: &RefundAttempt) -> String {
         match (attempt.hash, &attempt.of) {
             (Some(hash), of) => RefundKey { of: of.clone(), hash }.text(self.id),
@@ -36,10 +38,10 @@ impl Order {
     /// The attempts of `owed` other than the current one, oldest first.
     pub fn earlier_attempts<'a>(&'a self, owed: &'a Owed) -> impl Iterator<Item = &'a RefundAttempt> {
         let current = self.current_attempt(owed).hash;
-        self.tagged.rare.attempts.iter().filter(move |it| it.of == *owed && it.hash != current)
+        self.tagged.rare.attempts.iter().filter(move |attempt| attempt.of == *owed && attempt.hash != current)
     }
 
-    /// The earlier attempt that has `key`, or `None` if the current one is meant.
+    /// Resolves the idempotency key that a caller reports: the earlier attempt with that `key`, or `None` for no key or the current one.
     ///
     /// # Errors
     /// If the refund has never had that key.
@@ -51,12 +53,13 @@ impl Order {
         let Some(key) = key.filter(|key| key.as_str() != self.key_of(&self.current_attempt(owed))) else {
             return Ok(None);
         };
-        let earlier = self.earlier_attempts(owed).find(|it| self.key_of(it) == key.as_str()).cloned();
+        let earlier =
+            self.earlier_attempts(owed).find(|attempt| self.key_of(attempt) == key.as_str()).cloned();
         earlier.map(Some).ok_or_else(|| Refusal::UnknownRefund { refund: key.clone() })
     }
 
-    /// Like [`Self::attempt_under`], for the report of a failure. Without a key that means the first attempt, so that a repeated
-    /// report does not fail the second.
+    /// Like [`Self::attempt_under`], for a report that a refund has failed. A report without a key refers to the first attempt, so that a
+    /// retry of that report does not fail the second attempt too.
     pub fn failed_attempt(
         &self,
         owed: &Owed,
@@ -65,18 +68,20 @@ impl Order {
         if key.is_some() {
             return self.attempt_under(owed, key);
         }
-        let first = self.tagged.rare.attempts.iter().find(|it| it.of == *owed);
-        Ok(first.filter(|it| it.hash != self.current_attempt(owed).hash).cloned())
+        let first = self.tagged.rare.attempts.iter().find(|attempt| attempt.of == *owed);
+        Ok(first.filter(|attempt| attempt.hash != self.current_attempt(owed).hash).cloned())
     }
 
-    /// If a payment without an amount was due until the provider paid some of it back, its last attempt and the unpaid refund of its rest.
+    /// Detects a *split* payment: one without an amount that was due as a whole until the provider refunded a part of it. Returns the
+    /// attempt for the whole payment, whose outcome is still unknown, and the unpaid refund of the remainder.
     pub fn split_payment(&self, id: &PaymentId) -> Option<(RefundAttempt, RefundId)> {
         let owed = Owed::Payment(id.clone());
-        let attempt = self.earlier_attempts(&owed).find(|it| !it.has_ended)?.clone();
-        Some((attempt, self.refunds().iter().find(|it| it.payment == *id && it.is_due())?.id.clone()))
+        let attempt = self.earlier_attempts(&owed).find(|attempt| !attempt.has_ended)?.clone();
+        let remainder = self.refunds().iter().find(|refund| refund.payment == *id && refund.is_due())?;
+        Some((attempt, remainder.id.clone()))
     }
 
-    /// Whether nothing is sent under the current key of `owed`, because it has shrunk to 0 or is a payment that was split.
+    /// Whether `owed` no longer needs to be sent to the provider: it is a refund that has shrunk to 0, or a payment that was split.
     pub fn is_superseded(&self, owed: &Owed) -> bool {
         match owed {
             Owed::Payment(id) => {
@@ -90,13 +95,13 @@ impl Order {
     /// Adds an attempt, or replaces the one with the same key.
     pub fn keep_attempt(&mut self, attempt: RefundAttempt) {
         let attempts = &mut self.tagged.rare.attempts;
-        match attempts.iter_mut().find(|it| (&it.of, it.hash) == (&attempt.of, attempt.hash)) {
+        match attempts.iter_mut().find(|known| (&known.of, known.hash) == (&attempt.of, attempt.hash)) {
             Some(known) => *known = attempt,
             None => attempts.push(attempt),
         }
     }
 
-    /// Gives `owed` the key with `hash`, or its id as a key.
+    /// Sets the hash from which the current idempotency key of `owed` is derived. With `None`, the key is the id of `owed`.
     pub fn set_key(&mut self, owed: &Owed, hash: Option<u128>) {
         let keys = &mut self.extension.get_or_insert_default().refund_keys;
         keys.retain(|key| key.of != *owed);

@@ -1,4 +1,4 @@
-//! For each row, the queue of open orders that claim its goods. Reads use it to tell which orders wait.
+//! For each row, the queue of open orders that claim its goods. When a row is short, reads use it to tell which orders must wait.
 //!
 //! It is an index: it follows from the orders and their holds, decides no outcome, and is rebuilt on restore. Holds without an
 //! order are left out, so that a plain reservation pays nothing for it.
@@ -62,23 +62,21 @@ impl Claims {
         }
     }
 
-    /// The units of a row that orders reserve.
+    /// The units that open orders reserve on `row`.
     pub fn total(&self, row: RowSlot) -> u64 {
         self.totals.get(&row).copied().unwrap_or_default()
     }
 
-    /// The unpicked units of the claims on its row that are behind `claim`. With `committed_first`, all unpaid units are behind all
-    /// committed ones.
+    /// The unpicked units that are queued behind `claim` on its row. A shortage falls on those before it reaches `claim`. With
+    /// `committed_first`, all unpaid orders are behind all committed ones.
     pub fn behind(&self, claim: &RowClaim, committed_first: bool) -> u64 {
         let through =
             |is_unpaid, place| self.queue.prefix_sum(|other| other <= (claim.row, is_unpaid, place));
         let behind = if committed_first {
             through(true, u64::MAX) - through(claim.is_unpaid, claim.place)
         } else {
-            [false, true]
-                .map(|is_unpaid| through(is_unpaid, u64::MAX) - through(is_unpaid, claim.place))
-                .iter()
-                .sum()
+            let later = |is_unpaid| through(is_unpaid, u64::MAX) - through(is_unpaid, claim.place);
+            later(false) + later(true)
         };
         u64::try_from(behind).unwrap_or(u64::MAX)
     }

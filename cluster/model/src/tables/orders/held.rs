@@ -1,4 +1,4 @@
-//! Which of an order's refunds wait for a person, and what that person has decided.
+//! Held refunds: those that are not due until a person decides on them. A *hold* in this file is a [`RefundHold`], not a stock hold.
 
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
@@ -27,7 +27,7 @@ pub fn release_hash(owed: &Owed, amount: Amount) -> u64 {
 }
 
 impl Order {
-    /// See [`crate::TaggedOrder::replaced_refunds`].
+    /// Each refund that was replaced, with the id of its replacement if it has one. See [`crate::TaggedOrder::replaced_refunds`].
     pub(super) fn replaced_refunds(&self) -> Vec<(RefundId, Option<RefundId>)> {
         let replaced = |(owed, hold): &(Owed, RefundHold)| {
             let (Owed::Refund(id), RefundHold::Replaced(amount)) = (owed, hold) else { return None };
@@ -38,18 +38,15 @@ impl Order {
         self.tagged.rare.holds.iter().filter_map(replaced).collect()
     }
 
+    /// Whether `owed` is held, or what was decided about it. `None` for an ordinary refund.
     pub fn hold_of(&self, owed: &Owed) -> Option<RefundHold> {
         self.tagged.rare.holds.iter().find(|(known, _)| known == owed).map(|(_, hold)| *hold)
     }
 
+    /// Like [`Self::hold_of`], without cloning the refund's id.
     pub fn hold_of_refund(&self, refund: &Refund) -> Option<RefundHold> {
-        let found = self
-            .tagged
-            .rare
-            .holds
-            .iter()
-            .find(|(known, _)| matches!(known, Owed::Refund(id) if *id == refund.id));
-        found.map(|(_, hold)| *hold)
+        let is_refund = |owed: &Owed| matches!(owed, Owed::Refund(id) if *id == refund.id);
+        self.tagged.rare.holds.iter().find(|(owed, _)| is_refund(owed)).map(|(_, hold)| *hold)
     }
 
     pub fn set_hold(&mut self, owed: &Owed, hold: Option<RefundHold>) {
@@ -57,12 +54,12 @@ impl Order {
         self.tagged.rare.holds.extend(hold.map(|hold| (owed.clone(), hold)));
     }
 
-    /// Whether a hold or a person's decision keeps a refund from being due.
+    /// Whether `owed` must not be paid because it is held, dismissed, replaced or revoked.
     pub fn is_suspended(&self, owed: &Owed) -> bool {
         self.hold_of(owed).is_some_and(|hold| hold != RefundHold::Released)
     }
 
-    /// The number of such refunds that would otherwise be due.
+    /// The number of unpaid refunds that are suspended. Withdrawn ones are left out, so that `is_refund_due` does not discount them twice.
     pub(super) fn suspended_count(&self) -> usize {
         let counts = |(owed, hold): &&(Owed, RefundHold)| match (owed, hold) {
             // A deposit that is refunded in part is an accepted payment again.
@@ -73,14 +70,11 @@ impl Order {
     }
 
     pub fn has_held_refund(&self) -> bool {
-        self.tagged
-            .rare
-            .holds
-            .iter()
-            .any(|(owed, hold)| matches!(hold, RefundHold::Held(_)) && !self.tagged.withdrawn.contains(owed))
+        let mut holds = self.tagged.rare.holds.iter();
+        holds.any(|(owed, hold)| matches!(hold, RefundHold::Held(_)) && !self.tagged.withdrawn.contains(owed))
     }
 
-    /// The refunds that take money from their payments, or may do so.
+    /// The refunds that count against their payments: ordinary ones, released ones, and those that are held because the goods have left.
     pub fn standing_refunds(&self) -> impl Iterator<Item = &Refund> {
         self.refunds().iter().filter(|refund| {
             matches!(
@@ -90,17 +84,13 @@ impl Order {
         })
     }
 
-    /// The lines of a refund as its recipient must price them.
+    /// The lines by which `refund` must be priced. For cancelled substitutes, these are the goods that the buyer originally paid for.
     pub fn paid_for<'a>(&'a self, refund: &'a Refund) -> &'a [Line] {
-        self.tagged
-            .rare
-            .paid_for
-            .iter()
-            .find(|(id, _)| *id == refund.id)
-            .map_or(&refund.lines, |(_, lines)| lines)
+        let originals = self.tagged.rare.paid_for.iter().find(|(id, _)| *id == refund.id);
+        originals.map_or(&refund.lines, |(_, lines)| lines)
     }
 
-    /// Completes a view. A suspended refund leaves the lists that released programs read, or they would pay it.
+    /// Moves suspended refunds to lists of their own in an order's view, because older clients pay all that the ordinary lists show as due.
     pub(super) fn show_holds(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
         if self.tagged.rare.holds.is_empty() && self.tagged.rare.paid_for.is_empty() {
             return;
@@ -114,30 +104,20 @@ impl Order {
                 }
                 Some(RefundHold::Held(cause)) => {
                     let Refund { id, payment, lines, amount, .. } = refund;
-                    shown.tagged.held_refunds.push(HeldRefund {
-                        of: Owed::Refund(id),
-                        payment,
-                        lines,
-                        amount,
-                        cause,
-                    });
+                    let of = Owed::Refund(id);
+                    shown.tagged.held_refunds.push(HeldRefund { of, payment, lines, amount, cause });
                 }
             }
         }
-        for known in payments.iter_mut().filter(|it| it.state == PaymentState::RefundDue) {
+        for known in payments.iter_mut().filter(|payment| payment.state == PaymentState::RefundDue) {
             let of = Owed::Payment(known.id.clone());
             if self.is_suspended(&of) {
                 known.state = PaymentState::Accepted;
             }
             if let Some(RefundHold::Held(cause)) = self.hold_of(&of) {
                 let payment = known.id.clone();
-                shown.tagged.held_refunds.push(HeldRefund {
-                    of,
-                    payment,
-                    lines: Vec::new(),
-                    amount: known.amount,
-                    cause,
-                });
+                let held = HeldRefund { of, payment, lines: Vec::new(), amount: known.amount, cause };
+                shown.tagged.held_refunds.push(held);
             }
         }
     }

@@ -119,7 +119,7 @@ pub struct RowPlace {
     pub holds_ahead: u64,
 }
 
-/// A request that replaced an order's lines, and the sequence number of its reply.
+/// A request that replaced an order's lines, with the sequence number of its reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replacement {
     pub hold: HoldId,
@@ -181,14 +181,8 @@ impl Order {
                 shown.tagged.replaced_refunds = self.replaced_refunds();
             }
         }
-        crate::OrderView {
-            order: self.id,
-            status: self.status,
-            reference: self.reference.clone(),
-            hold,
-            payments,
-            detail,
-        }
+        let reference = self.reference.clone();
+        crate::OrderView { order: self.id, status: self.status, reference, hold, payments, detail }
     }
 
     /// The number of payments in `state`.
@@ -200,42 +194,46 @@ impl Order {
         self.tagged.changes + 1
     }
 
+    /// Whether any refund or whole payment has yet to be paid back, not counting those that are withdrawn or suspended.
     pub fn is_refund_due(&self) -> bool {
         let due = self.refunds().iter().filter(|refund| refund.is_due()).count();
         self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len() + self.suspended_count()
     }
 
-    /// Whether somebody has to act on a due refund. One of an open order's authorization waits for the capture.
+    /// Whether the shop must pay a refund now. While the order stands, a refund of an uncaptured payment waits for the capture.
     pub fn has_refund_to_pay(&self) -> bool {
         let is_waiting = || !self.is_undone() && !self.tagged.rare.uncaptured.is_empty();
         let has_payable = || {
-            let captured = self.refunds().iter().filter(|it| it.is_due() && !self.is_uncaptured(&it.payment));
+            let due = self.refunds().iter().filter(|refund| refund.is_due());
+            let captured = due.filter(|refund| !self.is_uncaptured(&refund.payment));
+            let refunds = captured.map(|refund| Owed::Refund(refund.id.clone()));
             let payments = self.payments.iter().map(|known| Owed::Payment(known.payment.id.clone()));
-            payments.chain(captured.map(|it| Owed::Refund(it.id.clone()))).any(|owed| self.is_payable(&owed))
+            payments.chain(refunds).any(|owed| self.is_payable(&owed))
         };
         self.is_refund_due() && (!is_waiting() || has_payable())
     }
 
-    /// Whether the order has ended, and none of its goods have left with it.
+    /// Whether the order was cancelled or has expired.
     pub const fn is_undone(&self) -> bool {
         matches!(self.status, OrderStatus::Cancelled | OrderStatus::Expired)
     }
 
+    /// Whether the order's goods stay on hand until they are fulfilled, instead of being sold at payment.
     pub fn is_deferred(&self) -> bool {
         self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
     }
 
-    /// Whether the order has committed units.
+    /// Whether the order is committed, or paid and deferred, so that its goods are reserved and wait to be handed over.
     pub fn awaits_fulfillment(&self) -> bool {
         self.status == OrderStatus::Committed || (self.status == OrderStatus::Paid && self.is_deferred())
     }
 
-    /// Whether a store may hand its committed units over.
+    /// Whether a store may hand the goods over: the order awaits fulfillment, and is not withheld because of a revoked payment.
     pub fn is_cleared_to_leave(&self) -> bool {
         self.awaits_fulfillment() && !self.tagged.rare.is_withheld
     }
 
-    /// Follows a payment or a commit, which takes the place of a payment that was revoked.
+    /// Lets the goods leave again after a new payment or a commit. The check avoids allocating the rare fields just to store `false`.
     pub fn clear_to_leave(&mut self) {
         if self.tagged.rare.is_withheld {
             self.tagged.rare.is_withheld = false;
@@ -254,18 +252,16 @@ impl Order {
 
     /// The accepted payments, oldest first.
     pub fn accepted(&self) -> impl DoubleEndedIterator<Item = &Payment> {
-        self.payments
-            .iter()
-            .map(|known| &known.payment)
-            .filter(|payment| payment.state == PaymentState::Accepted)
+        let payments = self.payments.iter().map(|known| &known.payment);
+        payments.filter(|payment| payment.state == PaymentState::Accepted)
     }
 
-    /// Whether a payment has bought the order, although it may be only authorized.
+    /// Whether the order has an accepted final payment, which may be only authorized.
     pub fn is_paid(&self) -> bool {
         self.final_payments().next().is_some()
     }
 
-    /// Whether the money of that payment has arrived.
+    /// Whether the order has a final payment whose money has arrived.
     pub fn is_captured(&self) -> bool {
         self.final_payments().any(|payment| !self.is_uncaptured(&payment.id))
     }
@@ -287,7 +283,7 @@ impl Order {
             && hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
     }
 
-    /// See [`rare::RareFields::kept_unpaid`].
+    /// If the order stays in memory only because its payment is due: the store that it counts against, and the bytes of its hold.
     pub fn kept_unpaid(&self) -> Option<&(StoreId, u64)> {
         self.tagged.rare.if_allocated()?.kept_unpaid.as_ref()
     }
@@ -305,10 +301,12 @@ impl Order {
         self.extension.as_ref()?.created_at
     }
 
+    /// The order's place in the queue for the goods of `row`: the entry for that row if there is one, or else the order's general place.
     pub fn place_on(&self, row: RowSlot) -> RowPlace {
-        let (place, rows) =
-            self.extension.as_ref().map_or((None, &[][..]), |it| (it.place, &it.row_places[..]));
-        let usual = RowPlace { row, place: place.unwrap_or(self.made_seq), holds_ahead: 0 };
+        let extension = self.extension.as_deref();
+        let rows = extension.map_or(&[][..], |extension| &extension.row_places[..]);
+        let place = extension.and_then(|extension| extension.place).unwrap_or(self.made_seq);
+        let usual = RowPlace { row, place, holds_ahead: 0 };
         rows.binary_search_by_key(&row, |known| known.row).map_or(usual, |position| rows[position])
     }
 
@@ -332,12 +330,13 @@ impl Order {
         self.payments.iter_mut().map(|known| &mut known.payment).find(|payment| payment.id == *id)
     }
 
-    /// Starts the retention window of an ended order again, after a change at the time `now`.
+    /// Restarts the retention window of an ended order at `now`, so that a late change keeps it in memory. An open order is unchanged.
     pub fn renew_retention(&mut self, now: ClusterTime) {
         self.ended_at = self.ended_at.map(|_| now);
     }
 
-    /// The content hash and the order event of a part. Refunds share their ids with cancellations that owe nothing.
+    /// The request hash and sequence number of a recorded fulfillment, return, edit or refund, by which a retry is recognised. A refund id
+    /// can also name a cancellation that owed nothing.
     pub fn part(&self, part: &OrderPart) -> Option<(u64, Seq)> {
         macro_rules! find {
             ($parts:expr, $id:expr) => {
@@ -385,11 +384,12 @@ impl Order {
         let parts =
             self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
         let parts = parts + self.tagged.rare.attempts.len();
-        let extension = self.extension.as_ref().map_or(0, |it| {
-            let progress = it.progress.as_ref().map_or(0, |progress| {
+        let extension = self.extension.as_ref().map_or(0, |extension| {
+            let progress = extension.progress.as_ref().map_or(0, |progress| {
                 192 + progress.metadata.bytes() + 128 * (progress.edits.len() + progress.cancellations.len())
             });
-            144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
+            let OrderExtension { replacements, refund_keys, row_places, .. } = &**extension;
+            144 + 32 * replacements.len() + 96 * refund_keys.len() + 24 * row_places.len() + progress
         });
         let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
         let lines = self.recorded_lines() + self.tagged.substitutes.len() + self.tagged.rare.reported.len();
@@ -413,13 +413,13 @@ impl Order {
         let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
         let head =
             head.wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::OrderExtension, &bytes)));
-        (0_u64..).zip(&self.payments).fold(head, |sum, (place, OrderPayment { payment, seq })| {
+        (0_u64..).zip(&self.payments).fold(head, |sum, (position, OrderPayment { payment, seq })| {
             let (amount, currency) = payment
                 .amount
                 .map_or((None, 0), |amount| (Some(amount.minor_units()), text(amount.currency().as_str())));
             let mut bytes = DigestInput::new();
             bytes.wide(id).wide(text(payment.id.as_str())).wide(currency).optional(amount);
-            sum.wrapping_add(bytes.numbers(&[place, payment.state as u64, *seq]).hash(DigestKind::Payment))
+            sum.wrapping_add(bytes.numbers(&[position, payment.state as u64, *seq]).hash(DigestKind::Payment))
         })
     }
 }

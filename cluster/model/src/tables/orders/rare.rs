@@ -1,4 +1,4 @@
-//! The fields that most orders lack. They are boxed, so that the others stay small.
+//! The fields that most orders lack. They are boxed, so that an order without them stays small.
 
 use std::ops::{Deref, DerefMut};
 use std::sync::LazyLock;
@@ -53,7 +53,7 @@ tagged! {
         20 => pub attempts: Vec<RefundAttempt>,
         /// The refunds that have shrunk to 0.
         21 => pub settled: Vec<RefundId>,
-        /// For its kits, how many more of each the order's other goods would make up, if any.
+        /// For each of its kits, how many more the order's other goods would make up. Kits with none are left out.
         22 => pub loose_sets: Vec<(ItemId, u64)>,
     }
 }
@@ -73,6 +73,7 @@ tagged! {
 pub struct Rare(Option<Box<RareFields>>);
 
 impl Rare {
+    /// The fields, or `None` if none was ever written. Hot paths use this to skip the shared default that `deref` returns.
     pub fn if_allocated(&self) -> Option<&RareFields> {
         self.0.as_deref()
     }

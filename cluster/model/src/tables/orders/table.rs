@@ -10,7 +10,6 @@ use crate::tables::list_index::ListIndex;
 use crate::tables::{Order, OrderSlot};
 use crate::{ClusterTime, OrderId, OrderStatus, Reference};
 
-/// The table of orders and its indexes.
 #[derive(Default)]
 pub struct Orders {
     orders: Slab<Order, OrderSlot>,
@@ -48,7 +47,8 @@ impl Orders {
 
     /// Adds an order with a new id and returns its slot.
     pub fn insert(&mut self, order: Order) -> OrderSlot {
-        let (made_seq, reference) = (order.made_seq, order.reference.as_ref().map(hash_of));
+        let made_seq = order.made_seq;
+        let reference = order.reference.as_ref().map(hash_of);
         let ix = self.orders.insert(order);
         self.by_reference.extend(reference.map(|hash| (hash, made_seq, ix)));
         self.add_to_indexes(ix);
@@ -62,7 +62,7 @@ impl Orders {
         self.add_to_indexes(ix);
     }
 
-    /// Raises the version of an order.
+    /// Increments the order's version. No index depends on it, so this is cheaper than [`Self::change`].
     pub fn count_change(&mut self, ix: OrderSlot) {
         self.lists.changed.insert(ix);
         self.orders.get_mut(ix).tagged.changes += 1;
@@ -118,7 +118,7 @@ impl Orders {
         }
     }
 
-    /// The start of the retention window, and the slot, of the ended order that is next to be evicted.
+    /// The end time and slot of the next ended order to evict.
     pub fn first_ended(&self) -> Option<(ClusterTime, OrderSlot)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
@@ -172,7 +172,7 @@ impl Orders {
         self.refund_held
     }
 
-    /// The number of orders for which [`Order::has_refund_to_pay`] holds.
+    /// The number of orders with a refund that must be paid now. See [`Order::has_refund_to_pay`].
     pub fn refund_due_count(&self) -> u64 {
         self.refund_to_pay
     }

@@ -1,7 +1,7 @@
 //! The ended orders that stay in memory past their retention window, because their payment is due.
 //!
-//! A shop need not report its payments, so these orders have a limit on their memory. Beyond it, the store that has the most loses its
-//! oldest to the archive, and other stores keep their lists.
+//! A shop need not report its payments, so these orders have a memory limit. Beyond it, the oldest order of the store that has the most is
+//! archived, so that one store cannot displace the unpaid orders of the others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ impl UnpaidOrders {
         self.hold_bytes -= hold_bytes;
     }
 
-    /// The oldest order of the store that has the most.
+    /// The order to archive when the memory limit is exceeded: the oldest one of the store with the most unpaid orders.
     pub fn next_to_evict(&self) -> Option<OrderSlot> {
         self.by_store.values().max_by_key(|orders| orders.len())?.first().map(|&(_, ix)| ix)
     }

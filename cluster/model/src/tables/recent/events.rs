@@ -1,5 +1,5 @@
-//! A store event whose booking may have to change: it waits for its document, it is voided, or it is a void. The state keeps only
-//! the id of any other event.
+//! Tracked events: store events whose movements may have to be reversed or booked again. Such an event waits for its *document* (the order,
+//! transfer or block that it names), is voided, or is a void. For any other event, the state keeps only the id.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::{
     Seq, StoreId, TransferId, UtcMillis, notice_id,
 };
 
-/// The most voids that can follow one another, each voiding the last. It bounds the work of one, and ends a circle of them.
+/// The longest chain of voids in which each voids the previous one. The limit bounds the work of a void, and ends a cycle.
 pub const MAX_VOID_CHAIN: usize = 16;
 
 /// What a store has reported, with its codes and kits resolved.
@@ -33,6 +33,7 @@ impl Report {
         (!self.is_store_assumed).then_some(&self.store)
     }
 
+    /// Whether a till sent the report.
     pub fn is_rung_up(&self) -> bool {
         self.reporter == Sender::Till
     }
@@ -76,6 +77,7 @@ pub enum EventKind {
 }
 
 impl EventKind {
+    /// The order, transfer or block that the event names, if any.
     pub fn document(&self) -> Option<ArchiveId> {
         match *self {
             Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
@@ -123,24 +125,27 @@ pub struct TrackedEvent {
 }
 
 impl TrackedEvent {
-    /// Takes the current booking as the first. `last` is the record that its response has named.
+    /// Saves the current movements as `first_booked`, so that the caller can still name the event by them after it is booked again. `last`
+    /// is the sequence number that the response gave, which stands for the whole event.
     pub fn first_booked_until(mut self, last: Seq) -> Self {
-        let others = self.booked.iter().filter(|it| it.seq < last);
-        self.first_booked = others.map(|it| (it.seq, Some(it.row.item.clone()))).collect();
+        let others = self.booked.iter().filter(|movement| movement.seq < last);
+        self.first_booked = others.map(|movement| (movement.seq, Some(movement.row.item.clone()))).collect();
         self.first_booked.extend(self.booked.first().map(|_| (last, None)));
         self
     }
 
-    /// Whether only its voids have arrived.
+    /// Whether this is a placeholder for an event whose void has arrived before the event itself.
     pub fn is_awaited(&self) -> bool {
         self.report.is_none() && self.booked.is_empty()
     }
 
     /// The event's store, unless only its voids have arrived.
     pub fn store(&self) -> Option<&StoreId> {
-        self.report.as_ref().map(|it| &it.store).or_else(|| self.booked.first().map(|it| &it.row.store))
+        let reported = self.report.as_ref().map(|report| &report.store);
+        reported.or_else(|| self.booked.first().map(|movement| &movement.row.store))
     }
 
+    /// The event's weight against the limit of its class: its number of lines, and at least 1.
     pub fn lines(&self) -> usize {
         self.report.as_ref().map_or(0, |report| report.goods.len()).max(1)
     }
@@ -149,7 +154,7 @@ impl TrackedEvent {
         self.report.as_ref()?.what.document()
     }
 
-    /// Under model version 8, the order with whose other reports it is or may be paired.
+    /// Under model version 8, the order whose other reports may describe the same goods as this sale or return.
     pub fn pairing_order(&self) -> Option<OrderId> {
         let report = self.report.as_ref()?;
         match report.what {
@@ -159,25 +164,28 @@ impl TrackedEvent {
         }
     }
 
+    /// The event's movements that have not been reversed.
     pub fn standing(&self) -> impl Iterator<Item = &Original> {
         self.booked.iter().filter(|original| !original.is_reversed)
     }
 
+    /// If this event is a void, the id of the event that it takes back.
     pub fn voided_event(&self) -> Option<u128> {
         if let EventKind::Void(id, _) = self.report.as_ref()?.what { Some(id) } else { None }
     }
 
+    /// The id of the notice (a dead letter) that reports a conflict of this event. `None` if the event has no id.
     pub fn notice(&self) -> Option<DeadLetterId> {
         let report = self.report.as_ref()?;
         Some(notice_id(report.store.as_str(), report.event.as_ref()?.as_str()))
     }
 
-    /// The notice for a conflict that arises when the event is booked again. Its sender's own notice may still be in flight.
+    /// The notice id for a conflict that arises when the event is booked again. It differs from `notice`, which may still be in flight.
     pub fn reinstated_notice(&self) -> Option<DeadLetterId> {
         Some(notice_id("reinstated_conflict", &self.notice()?.to_string()))
     }
 
-    /// The movements that are booked without a document.
+    /// The unreversed movements that no order, transfer or block accounts for.
     pub fn uncovered(&self) -> impl Iterator<Item = &Original> {
         self.standing().filter(|original| original.document.is_none())
     }

@@ -1,4 +1,4 @@
-//! The keys of recent records and of the index of tracked events. Each is a hash of what it is about.
+//! The keys of recent records and of the index of tracked events. Each is a hash of the ids that it refers to.
 
 use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_128;
@@ -96,17 +96,17 @@ impl IndexKey {
         Self(HashedKey::Document(id).hash())
     }
 
-    /// The sales that wait for an order with this reference. A cashier may not mind its case.
+    /// The key of the sales that wait for an order with this reference. It ignores case and outer spaces, because cashiers type it.
     pub fn named_order(reference: &Reference) -> Self {
         Self(HashedKey::NamedOrder(&reference.as_str().trim().to_ascii_lowercase()).hash())
     }
 
-    /// The receipts of a row that wait under any reference.
+    /// The key of a row's *unannounced* receipts: those whose reference matches no known delivery.
     pub fn unannounced(store: &StoreId, item: &ItemId) -> Self {
         Self(HashedKey::Unannounced(store, item).hash())
     }
 
-    /// See [`super::events::TrackedEvent::pairing_order`].
+    /// The key of the events that may describe the same goods of `order`. See [`super::events::TrackedEvent::pairing_order`].
     pub fn pairing(order: OrderId) -> Self {
         Self(HashedKey::Pairing(order).hash())
     }
@@ -119,7 +119,7 @@ impl IndexKey {
         Self(HashedKey::Movement(seq).hash())
     }
 
-    /// Unlike a hash, this sorts by row and then by the payment's movement.
+    /// The key of the hand-overs whose units were sold by the payment movement `seq`. It is not hashed, so that it allows range scans.
     pub(super) fn payment(row: RowSlot, seq: u64) -> Self {
         Self((u128::from(u32::from(row)) << 64) | u128::from(seq))
     }
@@ -134,7 +134,7 @@ impl IndexKey {
         Self(HashedKey::Unnamed(0).hash())
     }
 
-    /// Stands in for the document of the receipts that wait under this key.
+    /// Wraps the key as a document id, so that receipts without a document can use the tables that are keyed by document.
     pub const fn as_document(self) -> ArchiveId {
         ArchiveId::Event(self.0)
     }
@@ -148,6 +148,7 @@ pub enum ReferenceMatch {
 }
 
 impl ReferenceMatch {
+    /// The comparison that `rules` prescribe: from model version 9 on, `ALB-080` also matches `alb 80`.
     pub const fn under(rules: Rules) -> Self {
         if rules.filed_reports { Self::AnySpelling } else { Self::Exact }
     }
@@ -161,7 +162,7 @@ impl ReferenceMatch {
     }
 }
 
-/// The keys under which a report waits for its document.
+/// The index keys under which a report waits for its document: one for a named document, or one for each item if it has only a reference.
 pub fn awaited_keys(report: &Report, matching: ReferenceMatch) -> Vec<IndexKey> {
     if let EventKind::NamedSale(reference) = &report.what {
         return vec![IndexKey::named_order(reference)];

@@ -1,4 +1,5 @@
-//! The units that carts and orders count against launches, and each owner's total, which is derived from them.
+//! Purchase limits of launches. A *launch* limits how many units of an item each owner may buy. A *basket* records the units that one cart
+//! or order counts against such limits, and the totals for each owner are derived from the baskets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +34,7 @@ tagged! {
 }
 
 impl LaunchBasket {
-    /// The owner under whom `units` are totalled. Nobody becomes an owner of a launch without counted units.
+    /// The owner under whom `units` are totalled. It is `None` if no unit is counted, so that exempt units add no owner to the launch.
     fn owner_of(&self, units: &LaunchUnits) -> Option<Owner> {
         self.owner.clone().filter(|_| units.counted > 0)
     }
@@ -84,6 +85,7 @@ impl LaunchTotals {
         }
     }
 
+    /// Re-sorts `launch` in `by_size` if its number of owners is no longer `before`.
     fn update_size(&mut self, launch: u64, before: u64) {
         let owners = self.owner_count(launch);
         if owners != before {
@@ -92,7 +94,7 @@ impl LaunchTotals {
         }
     }
 
-    /// The number of owners and the id of each launch that has any.
+    /// The number of owners and the id of each launch that has owners, the largest first.
     pub fn largest_first(&self) -> impl Iterator<Item = (u64, u64)> {
         self.by_size.iter().rev().copied()
     }
@@ -107,7 +109,7 @@ impl LaunchTotals {
             as u64
     }
 
-    /// Like [`Self::owner_count`], with the owners that only the launches of merged items have.
+    /// The number of distinct owners across `launch` and the launches that it has absorbed when items were merged.
     pub fn all_owner_count(&self, launch: &Launch) -> u64 {
         let merged =
             launch.merged.iter().filter_map(|id| self.launches.get(id)).flat_map(BTreeMap::keys).flatten();
@@ -115,27 +117,20 @@ impl LaunchTotals {
         self.owner_count(launch.id) + others.len() as u64
     }
 
+    /// The units that count against `owner`'s limit in `launch`, including those of absorbed launches.
     pub fn counted(&self, launch: &Launch, owner: &Owner) -> u64 {
         let totals = launch.ids().filter_map(|id| self.total(id, owner));
         totals.fold(0, |sum, total| sum.saturating_add(total.counted))
     }
 
     pub fn baskets_of(&self, launch: &Launch, owner: &Owner) -> Vec<u128> {
-        launch
-            .ids()
-            .filter_map(|id| self.total(id, owner))
-            .flat_map(|total| &total.baskets)
-            .copied()
-            .collect()
+        let totals = launch.ids().filter_map(|id| self.total(id, owner));
+        totals.flat_map(|total| &total.baskets).copied().collect()
     }
 
     pub fn baskets(&self, launch: u64) -> impl Iterator<Item = u128> {
-        self.launches
-            .get(&launch)
-            .into_iter()
-            .flat_map(BTreeMap::values)
-            .flat_map(|total| &total.baskets)
-            .copied()
+        let totals = self.launches.get(&launch).into_iter().flat_map(BTreeMap::values);
+        totals.flat_map(|total| &total.baskets).copied()
     }
 
     fn total(&self, launch: u64, owner: &Owner) -> Option<&OwnerTotal> {

@@ -1,5 +1,6 @@
-//! Recent history, which gives a late report the result that it would have had on time. Each record ends with the event
-//! window, or earlier if it is the oldest of a class that is over its limit. Most limits apply to each store by itself: see [`shares`].
+//! Recent history: what the rules must remember to give a late report the result that it would have had on time. Each record belongs to a
+//! [`Class`] and has a *weight*, roughly its number of lines. It is evicted when the event window ends, or earlier if it is the oldest of a
+//! class whose total weight is over the limit. Most limits apply to each store separately: see [`shares`].
 //!
 //! All records share one storage, which snapshots, the digest and the undo log see. The rules see only the [`typed`] tables over it, as
 //! in `self.recent.arrivals().get(row)` and `self.recent_mut().arrivals().set(row, arrivals)`.
@@ -31,10 +32,10 @@ use crate::{ClusterTime, Original, Seq, codec};
 /// The most orders with one reference that a till's sale considers, in memory and in the archive. It bounds the work of the sale.
 pub const MAX_ORDERS_PER_REFERENCE: usize = 8;
 
-/// How long paired totals may differ before a person is told.
+/// How long the totals of different reporters may disagree before a notice is raised.
 pub const REVIEW_DELAY_MS: u64 = 24 * 60 * 60_000;
 
-/// The bytes of a run's change that count as one against its class's limit. A new entry with a name and a barcode takes half.
+/// A run's change weighs 1, plus 1 for every this many encoded bytes. A new entry with a name and a barcode takes half of that.
 pub const RUN_CHANGE_BYTES: usize = 256;
 
 /// How long a store keeps its records beyond [`Class::lasting_limit`]. It is twice the time within which receipts pair.
@@ -101,12 +102,12 @@ impl Class {
         Self::Launches,
     ];
 
-    /// How long the records are needed.
+    /// How long records of this class are kept: the event window, which is capped for `Arrivals`.
     pub fn window_ms(self, event_window_ms: u64) -> u64 {
         if matches!(self, Self::Arrivals) { event_window_ms.min(ARRIVALS_WINDOW_MS) } else { event_window_ms }
     }
 
-    /// The records' name for an operator.
+    /// The description of the class in messages to operators.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Pending => "events that wait for their document",
@@ -130,7 +131,7 @@ impl Class {
         }
     }
 
-    /// Whether, from model version 10 on, each store has the limit to itself.
+    /// Whether, from model version 10 on, the class's limit applies to each store separately instead of to the whole cluster.
     pub const fn is_per_store(self) -> bool {
         matches!(
             self,
@@ -145,8 +146,8 @@ impl Class {
         )
     }
 
-    /// The most lines or entries with which a store keeps records that are older than [`CROWDED_WINDOW_MS`]. It is lower than the limit
-    /// for the records of everyday trade, which would otherwise take a month's memory in every store.
+    /// The weight above which a store's records are evicted after [`CROWDED_WINDOW_MS`] instead of the full event window. For the classes
+    /// that everyday trade fills it is 4 % of the limit, because they would otherwise keep a month of records in every store.
     pub const fn lasting_limit(self) -> u64 {
         match self {
             Self::Unannounced | Self::Prepaid | Self::Documents | Self::Deliveries => self.limit() / 25,
@@ -154,12 +155,12 @@ impl Class {
         }
     }
 
-    /// The weight from which an operator is warned.
+    /// The weight at which an operator is warned: 99 % of the limit.
     pub const fn nearly_full(self) -> u64 {
         self.limit() / 100 * 99
     }
 
-    /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
+    /// The class's maximum total weight. An event takes about 1.4 KB plus 0.5 KB per line, and another entry about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
             Self::Pending | Self::Unannounced | Self::Settled | Self::Prepaid | Self::Returns => 50_000,
@@ -195,6 +196,7 @@ impl Recent {
         if let StoredValue::LaunchBasket(basket) = &*self.value { Some(basket) } else { None }
     }
 
+    /// The store whose limit the record counts against, or the default if it names none.
     fn owner(&self) -> Owner {
         match &*self.value {
             StoredValue::Owned(owner, _) => *owner,
@@ -233,14 +235,12 @@ impl Recent {
                 (Class::RunChanges, 1 + encoded.as_bytes().len() / RUN_CHANGE_BYTES)
             }
         };
-        (
-            class,
-            weight as u64,
-            if let StoredValue::Event(event) = value { index_keys_of(event) } else { Vec::new() },
-        )
+        let keys = if let StoredValue::Event(event) = value { index_keys_of(event) } else { Vec::new() };
+        (class, weight as u64, keys)
     }
 }
 
+/// The class whose limit a tracked event counts against. It changes when the event stops waiting for its document.
 fn class_of(event: &TrackedEvent) -> Class {
     match &event.report {
         Some(Report { what: EventKind::NamedSale(_), .. }) if event.is_pending => Class::Pending,
@@ -252,17 +252,15 @@ fn class_of(event: &TrackedEvent) -> Class {
     }
 }
 
+/// Every key by which the event can be found: its movements, its notice, and the documents and payments that it waits for or pairs with.
 fn index_keys_of(event: &TrackedEvent) -> Vec<IndexKey> {
-    let seqs = event
-        .booked
-        .iter()
-        .map(|original| original.seq)
-        .chain(event.first_booked.iter().map(|(seq, _)| *seq));
+    let booked = event.booked.iter().map(|original| original.seq);
+    let seqs = booked.chain(event.first_booked.iter().map(|(seq, _)| *seq));
     let mut keys = Vec::from_iter(seqs.map(IndexKey::movement));
     keys.extend(event.notice().map(IndexKey::notice));
     keys.extend(event.pairing_order().map(IndexKey::pairing));
     if event.is_pending || !event.handed_over.is_empty() {
-        // The index serves the rules before and after a raise of the model version.
+        // Both forms are indexed, so that the index stays valid when the model version is raised.
         for matching in [ReferenceMatch::Exact, ReferenceMatch::AnySpelling] {
             keys.extend(event.report.iter().flat_map(|report| awaited_keys(report, matching)));
         }
@@ -301,13 +299,11 @@ impl RecentTable {
             .filter_map(|&(_, id)| Some((id, self.events().get(id)?)))
     }
 
-    /// The hand-overs on a row whose sale is still that of an undated payment after `seen`.
+    /// The hand-overs on `row` whose sale is still booked at the time of an undated payment that follows the ledger record `seen`.
     pub fn prepaid_after(&self, row: RowSlot, seen: Seq) -> impl Iterator<Item = (u128, &TrackedEvent)> {
-        self.event_index
-            .range(
-                (IndexKey::payment(row, seen.0), u128::MAX)..=(IndexKey::payment(row, u64::MAX), u128::MAX),
-            )
-            .filter_map(|&(_, id)| Some((id, self.events().get(id)?)))
+        let keys =
+            (IndexKey::payment(row, seen.0), u128::MAX)..=(IndexKey::payment(row, u64::MAX), u128::MAX);
+        self.event_index.range(keys).filter_map(|&(_, id)| Some((id, self.events().get(id)?)))
     }
 
     /// The event that the ledger record `seq` was booked for.
@@ -315,16 +311,16 @@ impl RecentTable {
         self.events_under(IndexKey::movement(seq)).next()
     }
 
-    /// The movements that have replaced record `seq`. A caller knows an event by its first booking.
+    /// If `seq` is from the first booking of an event that has since been booked again, the movements that have replaced it.
     pub fn rebooked(&self, seq: Seq) -> Option<Vec<Original>> {
         let (_, event) = self.event_with(seq)?;
         let (_, item) = event.first_booked.iter().find(|(first, _)| *first == seq)?;
-        let is_named = |it: &&Original| item.as_ref().is_none_or(|item| *item == it.row.item);
+        let is_named = |movement: &&Original| item.as_ref().is_none_or(|item| *item == movement.row.item);
         let is_replaced = event.booked.first()?.seq > event.first_booked.last()?.0;
         is_replaced.then(|| event.booked.iter().filter(is_named).cloned().collect())
     }
 
-    /// The event `id`, the event that it voids, and so on.
+    /// Follows a chain of voids: yields `id`, then the event that it voids, and so on, up to [`MAX_VOID_CHAIN`] steps.
     pub fn chain(&self, id: u128) -> impl Iterator<Item = u128> {
         std::iter::successors(Some(id), |&id| self.events().get(id)?.voided_event()).take(MAX_VOID_CHAIN + 1)
     }
@@ -347,7 +343,7 @@ impl RecentTable {
         self.by_age[class as usize].len() as u64
     }
 
-    /// Each redated count, with the time at which it was moved.
+    /// Each count whose time was moved because the clock stepped back, with the time at which that happened.
     pub fn redated_counts(&self) -> impl Iterator<Item = (ClusterTime, &RedatedCount)> {
         self.by_age[Class::Redated as usize].iter().filter_map(|&(at, id)| match self.value(id)? {
             StoredValue::Redated(count) => Some((at, &**count)),
@@ -365,7 +361,8 @@ impl RecentTable {
         if let StoredValue::Review(review) = self.value(id)? { Some(review) } else { None }
     }
 
-    /// Replaces or removes a record, and returns the previous one. Only a restore and a rollback have a record to pass.
+    /// Replaces or removes a record, updates the indexes, and returns the previous record. Rules write through `RecentWriter` instead,
+    /// which also updates the digest and the undo log.
     pub fn set(&mut self, id: u128, record: Option<Recent>) -> Option<Recent> {
         let old = self.records.find(Uuid::from_u128(id)).map(|ix| self.records.remove(ix));
         if let Some(old) = &old {

@@ -1,4 +1,4 @@
-//! Each store's share of a class of recent records, so that only its own records displace one another. It is derived from the records.
+//! Each store's share of a class of recent records, so that a busy store evicts only its own. It is derived from the records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,14 +48,10 @@ impl Shares {
         });
     }
 
+    /// Applies `change` to one store's share, and keeps the `crowded` and `nearly_full` indexes current.
     fn change(&mut self, class: Class, owner: Owner, change: impl FnOnce(&mut Share)) {
-        let oldest_if_crowded = |share: &Share| {
-            share
-                .by_age
-                .first()
-                .copied()
-                .filter(|_| share.weight > class.lasting_limit() && owner != Owner::default())
-        };
+        let is_crowded = |share: &Share| share.weight > class.lasting_limit() && owner != Owner::default();
+        let oldest_if_crowded = |share: &Share| share.by_age.first().copied().filter(|_| is_crowded(share));
         let share = self.by_owner.entry(owner).or_default();
         self.nearly_full.remove(&owner);
         if let Some(oldest) = oldest_if_crowded(share) {
@@ -73,7 +69,7 @@ impl Shares {
         self.nearly_full.iter().map(|owner| &self.by_owner[owner])
     }
 
-    /// The id of the oldest record of a store that has more than `limit`.
+    /// The id of the next record to evict: the oldest one of a store whose weight exceeds `limit`.
     pub fn beyond(&self, limit: u64) -> Option<u128> {
         self.nearly_full().find(|share| share.weight > limit)?.by_age.first().map(|&(_, id)| id)
     }
@@ -83,7 +79,7 @@ impl Shares {
         self.crowded.first().copied()
     }
 
-    /// Among the stores that are nearly at their limit, the time of the oldest record of the one that reaches back the least.
+    /// How far back history is complete in all stores that are nearly at their limit: the latest time among their oldest records.
     pub fn oldest_of_nearly_full(&self) -> Option<ClusterTime> {
         self.nearly_full().filter_map(|share| share.by_age.first()).map(|&(at, _)| at).max()
     }

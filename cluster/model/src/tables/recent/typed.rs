@@ -154,6 +154,7 @@ pub(super) enum StoredValue {
 }
 
 impl StoredValue {
+    /// The value without its `Owned` wrapper, if it has one.
     pub(super) fn content(&self) -> &Self {
         if let Self::Owned(_, value) = self { value.content() } else { self }
     }
@@ -232,6 +233,7 @@ impl<'a> RecentWriter<'a> {
         self.replace(id, None);
     }
 
+    /// Stores or removes a record, and updates the digest and the undo log.
     fn replace(self, id: u128, new: Option<Recent>) {
         let added = new.as_ref().map_or(0, Recent::digest);
         let old = self.storage.set(id, new);
@@ -254,7 +256,7 @@ impl<K, V> TableMut<'_, K, V> {
         self.set_since(key, value, now);
     }
 
-    /// Like `set`, for a record that counts against the limit of `owner`.
+    /// Like `set`, but the record counts against the per-store limit of `owner`, if there is one.
     pub fn set_for(self, owner: Option<Owner>, key: K, value: V) {
         let Some(owner) = owner else { return self.set(key, value) };
         let (id, at) = ((self.id_of)(key), self.writer.now);
@@ -262,7 +264,7 @@ impl<K, V> TableMut<'_, K, V> {
         self.writer.replace(id, Some(Recent { id, at, value }));
     }
 
-    /// Like `set`, for a record whose age counts from `at`.
+    /// Like `set`, but the record's age, which decides its eviction, counts from `at` instead of now.
     pub fn set_since(self, key: K, value: V, at: ClusterTime) {
         let id = (self.id_of)(key);
         self.writer.replace(id, Some(Recent { id, at, value: Arc::new((self.pack)(value)) }));

@@ -1,5 +1,5 @@
-//! Counts the dead letters and their bytes by room and by store. It is derived from the letters, and is in neither a snapshot nor
-//! the digest.
+//! Counts the dead letters and their bytes by store and by *room*, a category of letters for which capacity is accounted. The counts are
+//! derived from the letters, and are in neither a snapshot nor the digest.
 
 use std::collections::BTreeMap;
 
@@ -33,10 +33,11 @@ impl LetterUsage {
         }
     }
 
-    /// The number of letters in `rooms` and their bytes, of one store or of all.
+    /// The number and total bytes of the letters in `rooms`, for one store or, with `None`, for all stores.
     pub fn of(&self, rooms: &[LetterRoom], store: Option<&StoreId>) -> (u64, u64) {
         let usage =
             store.map_or(Some(&self.total), |store| self.by_store.get(store)).copied().unwrap_or_default();
-        rooms.iter().map(|&room| usage[room as usize]).fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1))
+        let usages = rooms.iter().map(|&room| usage[room as usize]);
+        usages.fold((0, 0), |sum, (count, bytes)| (sum.0 + count, sum.1 + bytes))
     }
 }

@@ -24,11 +24,9 @@ use crate::{
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
 pub const LIVE_SECRETS: usize = 2;
 
-/// The bytes that each dead letter counts against the total size limit in addition to its body. They cover ids and texts of maximum
-/// length.
+/// The bytes that each dead letter counts against the total size limit in addition to its body. They cover ids and texts of maximum length.
 const LETTER_BYTES: u64 = 512;
 
-/// A webhook subscription of a store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Subscription {
     pub id: SubscriptionId,
@@ -66,17 +64,13 @@ pub struct DeadLetter {
 }
 
 impl DeadLetter {
+    /// What the letter is about: its stored cause or, for a letter without one, what can be parsed from its reason and body.
     pub fn summary(&self) -> LetterSummary {
-        match self.cause.as_deref() {
-            Some(cause) => cause.clone().into(),
-            None => LetterSummary::of(
-                self.id,
-                self.store.as_str(),
-                self.direction,
-                self.reason.as_str(),
-                self.body.as_bytes(),
-            ),
+        if let Some(cause) = self.cause.as_deref() {
+            return cause.clone().into();
         }
+        let Self { id, store, direction, reason, body, .. } = self;
+        LetterSummary::of(*id, store.as_str(), *direction, reason.as_str(), body.as_bytes())
     }
 
     /// The bytes that this dead letter counts against the limit on the total size of dead letters.
@@ -92,7 +86,6 @@ pub fn letter_bytes(body: &LetterBody) -> u64 {
 
 /// A record that belongs to a store and has a creation number.
 pub trait RegistryRecord: Identified + Clone + Serialize {
-    /// The record's type in the digest.
     const KIND: DigestKind;
 
     fn store(&self) -> &StoreId;
@@ -134,10 +127,8 @@ impl RegistryRecord for Subscription {
         if self.signals.is_empty() {
             return head;
         }
-        head.wrapping_add(digest::hash(
-            DigestKind::SubscriptionSignals,
-            &codec::encode(&(self.id, self.signals)),
-        ))
+        let signals = codec::encode(&(self.id, self.signals));
+        head.wrapping_add(digest::hash(DigestKind::SubscriptionSignals, &signals))
     }
 
     fn store(&self) -> &StoreId {
@@ -236,6 +227,7 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.index_content(ix);
     }
 
+    /// Adds a dead letter to the indexes that depend on its mutable fields: status, group and usage. Subscriptions have none.
     fn index_content(&mut self, ix: u32) {
         let record = self.records.get(ix);
         if let Some(status) = record.status() {
@@ -253,11 +245,8 @@ impl<T: RegistryRecord> RegistryTable<T> {
             self.by_status[status as usize].remove(&record.number());
         }
         if let Some(group) = record.group() {
-            self.usage.remove(
-                LetterRoom::of(group.kind, &group.cause),
-                record.store(),
-                record.counted_bytes(),
-            );
+            let room = LetterRoom::of(group.kind, &group.cause);
+            self.usage.remove(room, record.store(), record.counted_bytes());
             self.groups.remove(&group, record.store(), record.number());
         }
     }
@@ -328,7 +317,7 @@ impl<T: RegistryRecord> RegistryTable<T> {
     }
 }
 
-/// Whether the records' creation numbers are distinct and between 1 and `last`.
+/// Whether the records' creation numbers are distinct and between 1 and `last`. A snapshot that fails this is corrupt.
 pub fn have_valid_numbers<'a, T: RegistryRecord + 'a>(
     records: impl Iterator<Item = &'a T>,
     last: u64,

@@ -12,7 +12,6 @@ use crate::tables::{DigestKind, Row, RowSlot};
 use crate::types::values::signal::StockLevel;
 use crate::{HoldKind, SignalBasis};
 
-/// The additional fields of one row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowExtra {
     pub committed: u64,
@@ -41,23 +40,20 @@ impl RowExtra {
         }
     }
 
-    /// The contribution to the digest, which is 0 if every field has its default.
+    /// The contribution to the digest. Each group of fields is hashed only if it is set, so a row that uses none contributes 0.
     pub fn digest(&self, names: RowNames) -> u128 {
         let hash = |kind, numbers: &[u64]| {
             DigestInput::new().wide(names.store).wide(names.item).numbers(numbers).hash(kind)
         };
         let (committed, blocked, level) = (self.committed, self.blocked, self.low_stock_at);
-        let released = [committed, blocked, u64::from(level.is_some()), level.unwrap_or_default()];
+        let base = [committed, blocked, u64::from(level.is_some()), level.unwrap_or_default()];
         let promises = [self.preordered, self.signal_basis as u64, self.planned_buffer];
-        let released = if released == [0; 4] { 0 } else { hash(DigestKind::RowExtra, &released) };
+        let base = if base == [0; 4] { 0 } else { hash(DigestKind::RowExtra, &base) };
         let promises = if promises == [0; 3] { 0 } else { hash(DigestKind::RowPromises, &promises) };
-        let ranking = if self.ranking_buffer == 0 {
-            0
-        } else {
-            hash(DigestKind::RankingBuffer, &[self.ranking_buffer])
-        };
+        let buffer = self.ranking_buffer;
+        let ranking = if buffer == 0 { 0 } else { hash(DigestKind::RankingBuffer, &[buffer]) };
         let stopped = if self.sale_stopped { hash(DigestKind::StoppedRow, &[]) } else { 0 };
-        released.wrapping_add(promises).wrapping_add(ranking).wrapping_add(stopped)
+        base.wrapping_add(promises).wrapping_add(ranking).wrapping_add(stopped)
     }
 
     /// The pre-ordered units and the signal basis, unless they have their defaults.
@@ -66,13 +62,13 @@ impl RowExtra {
         Some((self.preordered, self.signal_basis)).filter(|promises| *promises != Default::default())
     }
 
-    /// The quantity of `row` that signals and the low-stock list follow.
+    /// The quantity that stock signals and the low-stock list watch: the sellable one or, for the `Shelf` basis, that without backorders.
     #[inline]
     pub fn signalled(&self, row: &Row) -> i64 {
         if self.signal_basis == SignalBasis::Shelf && !row.retired { row.sendable() } else { row.offered() }
     }
 
-    /// The side of each threshold that `row` is on. A stopped item is sold out, but not low: nobody should order more.
+    /// Whether `row` is out of stock, and whether it is low. A stopped item is out of stock but never low, so that nobody orders more.
     #[inline]
     pub fn level(&self, row: &Row) -> StockLevel {
         if self.sale_stopped {
@@ -108,6 +104,7 @@ impl RowExtras {
         self.ranked_rows > 0
     }
 
+    /// Stores a row's additional fields. A row gets storage the first time that any of them differs from its default.
     pub fn set(&mut self, row: RowSlot, extra: RowExtra) {
         self.ranked_rows += u32::from(extra.ranking_buffer > 0);
         if let Some(position) = self.position(row) {

@@ -105,7 +105,7 @@ impl Row {
         if self.retired { 0 } else { self.sellable() }
     }
 
-    /// Whether the supply index has the row.
+    /// Whether the row exists and has units to sell, which is the condition for being in the supply index.
     #[inline]
     pub fn has_supply(&self) -> bool {
         self.offered() > 0 && !self.removed
@@ -234,18 +234,19 @@ pub struct Rows {
     next_number: Number,
 }
 
-/// A row's hash in the index. It uses the hash of the item id instead of its interned number, which saves an interner look-up.
+/// A row's hash in the key index, from its store number and the hash of its item id. Using that hash saves an interner look-up.
 #[expect(clippy::cast_possible_truncation, reason = "half of a hash spreads as well")]
 pub fn spread(store: u32, item: u128) -> u64 {
     xxh3_64(&(u64::from(store) ^ item as u64).to_le_bytes())
 }
 
 impl Rows {
-    /// The slot of the row that has this hash and satisfies `is`, even if the row has been removed.
-    pub fn find(&self, hash: u64, is: impl Fn(&Row) -> bool) -> Option<RowSlot> {
-        self.index.find(hash, |ix| is(self.rows.get(ix)))
+    /// The slot of the row that has this hash and satisfies `has_key`, even if the row has been removed.
+    pub fn find(&self, hash: u64, has_key: impl Fn(&Row) -> bool) -> Option<RowSlot> {
+        self.index.find(hash, |ix| has_key(self.rows.get(ix)))
     }
 
+    /// The probable slot of a row, for prefetching. It reads only the hash index, so a collision can return another row's slot.
     pub fn glance(&self, hash: u64) -> Option<RowSlot> {
         self.index.glance(hash)
     }
@@ -259,6 +260,7 @@ impl Rows {
         self.rows.get_mut(ix)
     }
 
+    /// Updates the supply index after the row in slot `ix` was changed through [`Self::get_mut`].
     pub fn index_supply(&mut self, ix: RowSlot) {
         self.supply.update(self.rows.get(ix));
     }
@@ -270,22 +272,18 @@ impl Rows {
     /// Creates a row and returns its slot. A row that was removed earlier gets its old slot back.
     pub fn create(&mut self, hash: u64, (store, item): (u32, u32), opening: u64) -> RowSlot {
         let row = Row::new((store, item), self.next_number, opening);
-        match self.find(hash, |old| (old.store, old.item) == (store, item)) {
-            Some(ix) => {
-                *self.rows.get_mut(ix) = row;
-                self.add_to_indexes(ix);
-                ix
-            }
-            None => {
-                let ix = self.rows.push(row);
-                self.index.insert(hash, ix);
-                if let Some(roster) = self.rosters.get_mut(&store) {
-                    roster.push(ix);
-                }
-                self.add_to_indexes(ix);
-                ix
-            }
+        if let Some(ix) = self.find(hash, |old| (old.store, old.item) == (store, item)) {
+            *self.rows.get_mut(ix) = row;
+            self.add_to_indexes(ix);
+            return ix;
         }
+        let ix = self.rows.push(row);
+        self.index.insert(hash, ix);
+        if let Some(roster) = self.rosters.get_mut(&store) {
+            roster.push(ix);
+        }
+        self.add_to_indexes(ix);
+        ix
     }
 
     /// Restores the previous value of a row, to roll back a transaction.
@@ -314,12 +312,12 @@ impl Rows {
         self.next_number
     }
 
-    /// Gives the creation numbers of a rolled-back transaction out again, because the ledger replay expects them to be dense.
+    /// Rewinds the next creation number after a rollback, because the ledger replay expects the numbers to have no gaps.
     pub fn reset_next_number(&mut self, number: Number) {
         self.next_number = number;
     }
 
-    /// Marks a row as removed. It keeps its slot.
+    /// Marks a row as removed and takes it out of the lists of live rows. It keeps its slot, and its place in the store's roster.
     pub fn remove(&mut self, ix: RowSlot) {
         let row = self.rows.get_mut(ix);
         row.removed = true;
@@ -374,7 +372,7 @@ impl Rows {
         self.rosters.get(&store).map_or_else(|| self.of_store(store), Vec::as_slice)
     }
 
-    /// The position of a row in its store's roster.
+    /// The position of a row in its store's [`Self::roster`]. It never changes, so agreements use it as the row's bit number.
     pub fn ordinal(&self, ix: RowSlot) -> usize {
         self.roster(self.rows.get(ix).store).partition_point(|&other| other < ix)
     }
@@ -458,19 +456,12 @@ impl RowsBuilder {
         let [by_store, by_item] =
             [self.by_store, self.by_item].map(|lists| lists.into_iter().map(sorted).collect());
         let next_number = self.last_number.map_or_default(Number::next);
-        Some(Rows {
-            rows,
-            index,
-            by_store,
-            by_item,
-            rosters,
-            supply: self.supply,
-            live: self.live,
-            next_number,
-        })
+        let supply = self.supply;
+        Some(Rows { rows, index, by_store, by_item, rosters, supply, live: self.live, next_number })
     }
 }
 
+/// The element for the interned store or item `number`. The vector grows to include it.
 fn list_of<T: Default>(lists: &mut Vec<T>, number: u32) -> &mut T {
     let number = number as usize;
     if lists.len() <= number {
@@ -526,6 +517,7 @@ pub fn key(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> R
     RowKey { store: stores.text(row.store).clone(), item: items.text(row.item).clone() }
 }
 
+/// The hashes of the row's store id and item id, which stand for them in digests.
 pub fn names(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> RowNames {
     RowNames { store: stores.hash(row.store), item: items.hash(row.item) }
 }

@@ -21,6 +21,7 @@ impl StoreSet {
         self.len
     }
 
+    /// Searches for the bitmap word that holds `store`'s bit. `Err` has the position at which to insert that word.
     fn word_of(&self, store: u32) -> Result<usize, usize> {
         self.words.binary_search_by_key(&(store / u64::BITS), |&(position, _)| position)
     }
@@ -56,7 +57,7 @@ pub struct SupplyIndex {
 }
 
 impl SupplyIndex {
-    /// The stores in which the item with this number, if it has one, has supply.
+    /// The stores that have sellable units of the item with this interned number. An unknown item (`None`) has none.
     pub fn stores(&self, item: Option<u32>) -> &StoreSet {
         item.and_then(|item| self.by_item.get(item as usize)).unwrap_or(&self.empty)
     }
