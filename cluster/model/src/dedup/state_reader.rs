@@ -13,22 +13,15 @@ use crate::{
 pub trait StateReader {
     fn rules(&self) -> Rules;
     fn config(&self) -> &Config;
-
     fn hold(&self, hold: HoldId) -> Option<HoldView>;
-
     fn transfer(&self, transfer: TransferId) -> Option<TransferView>;
-
     fn order(&self, order: OrderId) -> Option<OrderView>;
-
     fn stocktake(&self, id: StocktakeId) -> Option<StocktakeView>;
-
     fn store(&self, store: &StoreId) -> StoreView;
-
     fn catalog_item(&self, item: &ItemId) -> Option<CatalogItem>;
-
     fn item_tags(&self, item: &ItemId) -> TaggedItem;
 
-    /// `command` with the ids that its items have now, if it names an alias.
+    /// `command` with each alias (the id of a merged item) replaced by the item's current id. `None` if it names no alias.
     fn without_aliases(&self, command: &Command) -> Option<Command>;
 
     /// The row that has the goods of `row` after any merges.

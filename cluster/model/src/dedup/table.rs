@@ -1,7 +1,6 @@
 //! The dedup table: a FIFO queue of 64-byte records with a hash index.
 //!
-//! The state has one table for idempotency keys and one for store events. `apply` looks up and appends records, and
-//! `commands::expiry` evicts the oldest.
+//! The state has one table for idempotency keys and one for store events. `apply` looks up, appends and evicts records.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -46,7 +45,7 @@ impl DedupRecord {
 #[derive(Clone, Default)]
 pub struct DedupTable {
     pages: VecDeque<Arc<Vec<DedupRecord>>>,
-    /// The consecutive record number of the first record in the first page, which may already have been evicted.
+    /// The number of the first record in the first page, which may already have been evicted.
     first: u64,
     /// The number of the oldest retained record.
     head: u64,
@@ -58,12 +57,12 @@ pub struct DedupTable {
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "keys' ids are hashes, so their low half spreads well")]
-fn spread(id: u128) -> u64 {
+fn index_hash(id: u128) -> u64 {
     id as u64
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "keeps the low 32 bits on purpose")]
-fn low(number: u64) -> u32 {
+fn low_bits(number: u64) -> u32 {
     number as u32
 }
 
@@ -74,16 +73,17 @@ impl DedupTable {
         &self.pages[offset / PAGE][offset % PAGE]
     }
 
+    /// Probes the hash index for `id` without reading a record. Prefetching uses it to warm the cache.
     pub fn glance(&self, id: u128) -> Option<u32> {
-        self.index.glance(spread(id))
+        self.index.glance(index_hash(id))
     }
 
     pub fn find(&self, id: u128) -> Option<&DedupRecord> {
-        let record = |ix: u32| self.at(self.head + u64::from(ix.wrapping_sub(low(self.head))));
-        self.index.find(spread(id), |ix| record(ix).id == id).map(record)
+        // The index stores only the low 32 bits of a record's number. Their distance from those of `head` restores the rest.
+        let record = |ix: u32| self.at(self.head + u64::from(ix.wrapping_sub(low_bits(self.head))));
+        self.index.find(index_hash(id), |ix| record(ix).id == id).map(record)
     }
 
-    /// The size of the records, in bytes.
     pub fn bytes(&self) -> u64 {
         self.len() * RECORD_BYTES + self.heap_bytes
     }
@@ -117,7 +117,7 @@ impl DedupTable {
         }
         let number = self.next;
         self.next += 1;
-        self.index.insert(spread(id), low(number));
+        self.index.insert(index_hash(id), low_bits(number));
     }
 
     /// Removes the newest record, to roll back a transaction.
@@ -125,7 +125,7 @@ impl DedupTable {
         let Some(record) = self.pages.back_mut().and_then(|page| Arc::make_mut(page).pop()) else { return };
         self.next -= 1;
         self.heap_bytes -= record.outcome.heap_bytes();
-        self.index.remove(spread(record.id), low(self.next));
+        self.index.remove(index_hash(record.id), low_bits(self.next));
         if self.pages.back().is_some_and(|page| page.is_empty()) {
             self.pages.pop_back();
         }
@@ -135,11 +135,10 @@ impl DedupTable {
         (self.head < self.next).then(|| self.at(self.head))
     }
 
-    /// Evicts the oldest record, if any.
     pub fn evict_oldest(&mut self) {
         let Some(id) = self.oldest().map(|record| record.id) else { return };
         self.heap_bytes -= self.at(self.head).outcome.heap_bytes();
-        self.index.remove(spread(id), low(self.head));
+        self.index.remove(index_hash(id), low_bits(self.head));
         self.head += 1;
         if self.head == self.first + PAGE as u64 {
             self.pages.pop_front();

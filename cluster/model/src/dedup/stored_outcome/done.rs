@@ -93,6 +93,7 @@ pub struct RowNumbers {
 }
 
 impl Done {
+    /// Packs an outcome and its sequence number, keeping only what a retry cannot get from its command or the state.
     pub fn of(outcome: &Outcome, seq: Seq) -> Self {
         let seq = Int::unsigned(seq.0);
         match outcome {
@@ -126,6 +127,8 @@ impl Done {
         }
     }
 
+    /// Rebuilds the outcome and sequence number for a retry. Holds, orders and transfers are shown in their current state. Returns `None`
+    /// if the record is gone or `command` is of the wrong kind.
     pub fn outcome(&self, command: &Command, state: &impl StateReader) -> Option<(Outcome, Seq)> {
         Some(match self {
             Self::Ticked => (Outcome::Ticked, Seq(0)),
@@ -205,6 +208,7 @@ impl RowNumbers {
         if self.moved { self.last_seq.seq() } else { Seq(0) }
     }
 
+    /// The view for a retry: the current state of the command's first row, with the balances of the original reply.
     fn view(&self, command: &Command, state: &impl StateReader) -> Option<RowView> {
         let key = rows_named(command, state).into_iter().next()?;
         Some(RowView {

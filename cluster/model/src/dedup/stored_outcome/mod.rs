@@ -17,7 +17,7 @@ use self::refused::Refused;
 use super::StateReader;
 use crate::{ArchiveId, Command, Outcome, Reply, Seq, codec};
 
-/// What the allocations of a verbatim refusal take besides its texts. It decides eviction, so changing it needs a new model version.
+/// The heap overhead in bytes of a refusal that is stored in full. It decides eviction, so changing it needs a new model version.
 const VERBATIM_BYTES: u64 = 128;
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
@@ -41,7 +41,7 @@ impl StoredOutcome {
                 row: PackedRowSlot::of(&row.row, state)?,
                 seq: Int::unsigned(reply.seq.0),
             }),
-            // The row that stands in for a kit shows its components' latest movement, which may be newer than a retried event.
+            // A kit's row shows its components' latest movement, which may be newer than the reply's, so the sequence number is stored.
             (Ok(Outcome::Row(row)), _)
                 if state.rules().exact_stored_replies && ![Seq(0), row.last_seq].contains(&reply.seq) =>
             {
@@ -74,7 +74,7 @@ impl StoredOutcome {
         }
     }
 
-    /// A marker that only names an order or a transfer.
+    /// A placeholder outcome for a marker in the event table, which only records the order or transfer that a report belongs to.
     pub fn pointing_to(document: ArchiveId) -> Self {
         let seq = Int::unsigned(0);
         Self(Ok(match document {
@@ -88,7 +88,7 @@ impl StoredOutcome {
         matches!(self.0, Ok(Done::Voided))
     }
 
-    /// An outcome that only tells the last ledger record of its command.
+    /// An outcome that stores only `seq`, the last ledger record that its command wrote.
     pub fn wrote(seq: Seq) -> Self {
         let seq = Int::unsigned(seq.0);
         Self(Ok(Done::Booked { first: seq, seq, conflict: None }))

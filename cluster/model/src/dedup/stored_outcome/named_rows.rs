@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 use crate::dedup::StateReader;
 use crate::{Command, Line, OrderAction, RowKey, SourcedLine, Target};
 
-/// A command and its rows as the rules see them, without aliases. A merge changes no position in the list, even if it joins two rows.
+/// The command and its rows with merged items' aliases replaced, as the rules saw them. Every row keeps its position in the list, even if a
+/// merge has made two of them equal.
 pub fn as_performed<'a>(command: &'a Command, state: &impl StateReader) -> (Cow<'a, Command>, Vec<RowKey>) {
     let rows = rows_named(command.plain(), state);
     match state.without_aliases(command) {
@@ -51,7 +52,7 @@ pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
     }
 }
 
-/// Of the lines that may name a group, those that name a store.
+/// The command's sourced lines that name a store, leaving out those that name a group of stores.
 fn fixed_lines(command: &Command) -> Vec<Line> {
     command.sourced_lines().iter().filter_map(SourcedLine::fixed).collect()
 }

@@ -39,6 +39,7 @@ impl Int {
         i64::from_le_bytes(bytes) >> 8
     }
 
+    /// The value as an unsigned number, for one that was stored with [`Self::unsigned`].
     pub fn count(self) -> u64 {
         self.get().cast_unsigned()
     }
@@ -47,6 +48,7 @@ impl Int {
         Seq(self.count())
     }
 
+    /// The value as a model version.
     pub fn version(self) -> u32 {
         u32::try_from(self.count()).unwrap_or(u32::MAX)
     }
@@ -92,10 +94,11 @@ pub struct RowPosition([u8; 2]);
 
 impl RowPosition {
     pub fn of(row: &RowKey, named: &[RowKey]) -> Option<Self> {
-        let place = named.iter().position(|other| other == row)?;
-        Some(Self(u16::try_from(place).ok()?.to_le_bytes()))
+        let position = named.iter().position(|other| other == row)?;
+        Some(Self(u16::try_from(position).ok()?.to_le_bytes()))
     }
 
+    /// The row at this position in `named`, the rows of the retried command.
     pub fn find(self, named: &[RowKey]) -> Option<RowKey> {
         named.get(usize::from(u16::from_le_bytes(self.0))).cloned()
     }
@@ -125,17 +128,15 @@ pub struct FirstLine {
 }
 
 impl FirstLine {
+    /// Packs the first of `lines`, with its row as a slot. `None` if there is no line, or its row has no slot.
     pub fn of(lines: &[ShortLine], state: &impl StateReader) -> Option<Self> {
         let line = lines.first()?;
+        let row = PackedRowSlot::of(&line.row, state)?;
         let (requested, available) = (Int::unsigned(line.requested), Int::signed(line.available));
-        Some(Self {
-            row: PackedRowSlot::of(&line.row, state)?,
-            requested,
-            available,
-            rest: Rest::of(lines.len(), 1),
-        })
+        Some(Self { row, requested, available, rest: Rest::of(lines.len(), 1) })
     }
 
+    /// Unpacks the stored line as the refusal's list of short lines.
     pub fn find(&self, state: &impl StateReader) -> Option<Vec<ShortLine>> {
         let (requested, available) = (self.requested.count(), self.available.get());
         Some(vec![ShortLine { row: self.row.find(state)?, requested, available }])
@@ -179,46 +180,52 @@ impl Rest {
 }
 
 impl Rows {
+    /// Packs `rows` as positions in `named`, the command's rows. It stops at `KEPT_ROWS`, or at a row that the command does not name.
     pub fn of(rows: &[RowKey], named: &[RowKey]) -> Self {
-        let places = rows.iter().map_while(|row| RowPosition::of(row, named));
+        let positions = rows.iter().map_while(|row| RowPosition::of(row, named));
         let (mut first, mut kept) = ([RowPosition::default(); KEPT_ROWS], 0);
-        for (slot, place) in first.iter_mut().zip(places) {
-            *slot = place;
+        for (slot, position) in first.iter_mut().zip(positions) {
+            *slot = position;
             kept += 1;
         }
         Self { first, rest: Rest::of(rows.len(), kept) }
     }
 
+    /// Unpacks the rows. `None` if a position is beyond `named`, which means that the retry is a different command.
     pub fn find(&self, named: &[RowKey]) -> Option<Vec<RowKey>> {
-        self.first.iter().take(self.rest.kept()).map(|place| place.find(named)).collect()
+        self.first.iter().take(self.rest.kept()).map(|position| position.find(named)).collect()
     }
 }
 
 impl Lines {
+    /// Packs each line as its row's position in `named` and its available quantity. The requested quantity is in the command.
     pub fn of(lines: &[ShortLine], named: &[RowKey]) -> Self {
-        let places = lines
+        let positions = lines
             .iter()
             .map_while(|line| Some((RowPosition::of(&line.row, named)?, Int::signed(line.available))));
-        Self::first_of(places, lines.len())
+        Self::first_of(positions, lines.len())
     }
 
-    fn first_of(places: impl Iterator<Item = (RowPosition, Int)>, all: usize) -> Self {
+    /// Keeps the first `KEPT_LINES` of `positions`, and counts the rest of the `all` lines as omitted.
+    fn first_of(positions: impl Iterator<Item = (RowPosition, Int)>, all: usize) -> Self {
         let (mut first, mut kept) = ([(RowPosition::default(), Int::signed(0)); KEPT_LINES], 0);
-        for (slot, line) in first.iter_mut().zip(places) {
+        for (slot, line) in first.iter_mut().zip(positions) {
             *slot = line;
             kept += 1;
         }
         Self { first, rest: Rest::of(all, kept) }
     }
 
+    /// Unpacks the lines, taking each requested quantity from the retried `command`.
     pub fn find(&self, named: &[RowKey], command: &Command) -> Option<Vec<ShortLine>> {
-        let line = |(place, available): &(RowPosition, Int)| {
-            let row = place.find(named)?;
+        let line = |(position, available): &(RowPosition, Int)| {
+            let row = position.find(named)?;
             let requested = requested(command, &row);
             Some(ShortLine { row, requested, available: available.get() })
         };
         self.first.iter().take(self.rest.kept()).map(line).collect()
     }
+
     /// Like `of`, for a command whose lines may name groups. A position is then one in [`Command::sourced_lines`].
     pub fn of_unsourced(lines: &[UnsourcedLine], command: &Command) -> Self {
         let positions = lines.iter().map_while(|short| {
@@ -231,6 +238,7 @@ impl Lines {
         Self::first_of(positions, lines.len())
     }
 
+    /// Unpacks what [`Self::of_unsourced`] has stored. Lines with the same source and item add up to the requested quantity.
     pub fn find_unsourced(&self, command: &Command) -> Option<Vec<UnsourcedLine>> {
         let all = command.sourced_lines();
         let line = |(position, available): &(RowPosition, Int)| {

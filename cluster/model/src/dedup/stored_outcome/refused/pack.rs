@@ -8,7 +8,7 @@ use crate::version::Rules;
 use crate::{Command, CommandOptions, OrderAction, PaymentId, Refusal, RowKey, ShortLine, Source};
 
 impl Refused {
-    /// `None` if the refusal is not stored, so that a retry is a new attempt.
+    /// Packs a refusal for the dedup table. `None` if it is not stored, so that a retry executes the command again.
     pub fn of(refusal: &Refusal, command: &Command, state: &impl StateReader) -> Option<Self> {
         if let Refusal::Unsourced { lines, .. } = refusal
             && let Some(mut line) = lines.first().filter(|line| line.launch.is_some()).cloned()
@@ -21,7 +21,8 @@ impl Refused {
             .or_else(|| Self::by_position(refusal, command.plain(), &named, state.rules()))
     }
 
-    /// Packs the refusals whose rows or hold a command's released form need not name. `None` for the others.
+    /// Packs the refusals that cannot be rebuilt from positions in the command's rows, because they name a row, hold or payment that the
+    /// command may not list. `None` for all others, which [`Self::by_position`] packs.
     fn by_slot(refusal: &Refusal, command: &Command, state: &impl StateReader) -> Option<Self> {
         match refusal {
             Refusal::StockBlocked { lines, .. } => FirstLine::of(lines, state).map(Self::StockBlocked),
@@ -32,16 +33,17 @@ impl Refused {
                 Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
             }
             Refusal::InsufficientStock { lines, .. } if state.rules().exact_stored_replies => {
-                let is_bound = |line: &ShortLine| {
+                let needs_slot = |line: &ShortLine| {
                     command.cart().is_some()
                         || (state.rules().all_refusals_stored && takes_lines_from_state(command))
                         || ![0, line.requested].contains(&requested(command.plain(), &line.row))
                 };
-                let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
+                let first =
+                    lines.iter().take(KEPT_LINES).any(needs_slot).then(|| FirstLine::of(lines, state));
                 first.flatten().map(Self::BoundInsufficientStock)
             }
             Refusal::RefundNotDue { .. } | Refusal::UnknownRefund { .. }
-                if is_of_payout(refusal, command) =>
+                if needs_verbatim_refund(refusal, command) =>
             {
                 Some(Self::Verbatim(Box::new(refusal.clone())))
             }
@@ -50,7 +52,7 @@ impl Refused {
         }
     }
 
-    /// Packs the refusals that name something from the command's options.
+    /// Packs a refusal about a charged-back payment or a rerouting group, which are in the command's options. `None` for any other.
     fn of_option(refusal: &Refusal, options: &CommandOptions) -> Option<Self> {
         let chargeback = |payment: &PaymentId, state| {
             let position = options.charged_back.iter().position(|named| named == payment)?;
@@ -66,7 +68,7 @@ impl Refused {
         }
     }
 
-    /// Packs a refusal with its rows as positions in `named`.
+    /// Packs a refusal with its rows as positions in `named`, the command's rows. `None` if the refusal is not stored.
     fn by_position(refusal: &Refusal, command: &Command, named: &[RowKey], rules: Rules) -> Option<Self> {
         let verbatim = || rules.all_refusals_stored.then(|| Self::Verbatim(Box::new(refusal.clone())));
         Some(match refusal {
@@ -228,7 +230,7 @@ impl Refused {
     }
 }
 
-/// Whether `command` can lack stock although it states no lines.
+/// Whether `command` takes its lines from the state, as a commit or a reroute does, so that a short line is not in the command.
 fn takes_lines_from_state(command: &Command) -> bool {
     matches!(
         command.plain(),
@@ -236,8 +238,8 @@ fn takes_lines_from_state(command: &Command) -> bool {
     )
 }
 
-/// Whether the record of a refund is refused for its payment or its key, where the compact forms would name the refund.
-fn is_of_payout(refusal: &Refusal, command: &Command) -> bool {
+/// Whether the refusal of a command that marks a refund as paid names a payment or key that the compact form could not rebuild.
+fn needs_verbatim_refund(refusal: &Refusal, command: &Command) -> bool {
     let Command::Order { action, .. } = command.plain() else { return false };
     match (refusal, action) {
         (Refusal::RefundNotDue { .. }, OrderAction::RefundLines { .. })

@@ -8,6 +8,7 @@ use crate::{
 };
 
 impl Refused {
+    /// Rebuilds the refusal for a retry of `command`. `None` if the command lacks something that the stored refusal refers to.
     pub fn refusal(&self, command: &Command, state: &impl StateReader) -> Option<Refusal> {
         let (command, named) = as_performed(command, state);
         let (command, options) = (command.plain(), command.options());
@@ -190,6 +191,7 @@ impl Refused {
     }
 }
 
+/// The payment that `command` names, which a stored refusal omits.
 fn payment_of(command: &Command) -> Option<PaymentId> {
     match command {
         Command::Order {
@@ -211,6 +213,7 @@ fn payment_of(command: &Command) -> Option<PaymentId> {
     }
 }
 
+/// The fulfillment, refund, return or edit that `command` names, which a stored refusal omits.
 fn part_of(command: &Command) -> Option<OrderPart> {
     if let Command::Action(action) = command {
         return match &**action {
@@ -234,6 +237,7 @@ fn part_of(command: &Command) -> Option<OrderPart> {
     }
 }
 
+/// The group that `command` deletes, or else the one that its sourced line at position `line` names.
 fn group_of(command: &Command, line: u64) -> Option<GroupId> {
     if let Command::DeleteGroup { group } = command {
         return Some(group.clone());
