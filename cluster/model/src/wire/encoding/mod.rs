@@ -26,38 +26,14 @@ macro_rules! by_serde {
     )* };
 }
 
-by_serde!(
-    crate::Action,
-    crate::TaggedOptions,
-    crate::TaggedMovement,
-    reply::TaggedOutcome,
-    crate::ApiKeyAction,
-    crate::Booked,
-    crate::CatalogItem,
-    crate::Heartbeat,
-    crate::StoreView,
-    crate::StocktakeView,
-    crate::StocktakeAction,
-    crate::EnrolmentAction,
-    record::Stores,
-    crate::Config,
-    crate::ConfigChange,
-    crate::Fact,
-    crate::GroupView,
-    crate::MovementDetail,
-    crate::OrderEventDetail,
-    crate::Origin,
-    crate::Qualified,
-    crate::Reverse,
-    crate::StoreEvent,
-    crate::types::replies::detail::MovementExtension,
-    crate::SourcedLine,
-    reply::OutcomeDetail,
-    crate::LetterAction,
-    crate::OrderAction,
-    crate::OrderEvent,
-    crate::OrderView,
-    crate::Refusal,
-    crate::SubscriptionAction,
-    crate::TransferView
-);
+by_serde! {
+    crate::Action, crate::ApiKeyAction, crate::EnrolmentAction, crate::LetterAction, crate::OrderAction,
+    crate::StocktakeAction, crate::SubscriptionAction, crate::ConfigChange, crate::Fact, crate::Heartbeat,
+    crate::Qualified, crate::Reverse, crate::SourcedLine, crate::StoreEvent, crate::TaggedOptions,
+
+    crate::Booked, crate::CatalogItem, crate::Config, crate::GroupView, crate::OrderView, crate::Refusal,
+    crate::StocktakeView, crate::StoreView, crate::TransferView, reply::OutcomeDetail, reply::TaggedOutcome,
+
+    crate::MovementDetail, crate::OrderEvent, crate::OrderEventDetail, crate::Origin, crate::TaggedMovement,
+    crate::types::replies::detail::MovementExtension, record::Stores
+}

@@ -71,6 +71,7 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
     }
 }
 
+/// Whether the reporter is the only field that is set in a movement's detail, so that the short `ReportedMovement` form fits.
 fn has_only_reporter(detail: &MovementDetail, tagged: &TaggedMovement) -> bool {
     matches!(
         detail,

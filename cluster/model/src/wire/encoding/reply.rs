@@ -1,7 +1,7 @@
 //! The binary encoding of a batch's replies, for the node and the SDK.
 //!
-//! It has up to three lists: the replies in their frozen encoding, their details, and their tagged fields. Empty lists at the end are
-//! omitted.
+//! The *frozen* encoding of a reply is the one that all released clients decode, so it cannot gain fields. A batch is therefore up to three
+//! lists: the frozen replies, their details, and their tagged fields. Empty lists at the end are omitted.
 
 use std::borrow::Cow;
 use std::mem::swap;
@@ -45,6 +45,7 @@ pub(crate) enum TaggedOutcome {
 }
 
 impl TaggedOutcome {
+    /// Extracts the fields of `reply` that belong in the third list, or `None` if they all have their defaults.
     fn of(reply: &Reply) -> Option<Self> {
         let outcome = match &reply.result {
             Ok(outcome) => outcome,
@@ -65,6 +66,7 @@ impl TaggedOutcome {
         }
     }
 
+    /// Puts the decoded fields back into `reply`. Returns `None` if they belong to another kind of reply.
     fn attach_to(self, reply: &mut Reply) -> Option<()> {
         if let (Self::Launch(launch), Err(Refusal::Unsourced { lines, .. })) = (&self, &mut reply.result) {
             lines.first_mut()?.launch = Some(launch.clone());
@@ -98,7 +100,7 @@ pub(crate) struct OrderAdditions {
 }
 
 impl OrderAdditions {
-    /// Exchanges these fields with those of `detail`, and returns the latter.
+    /// Swaps the version 7 fields with `detail`'s, and returns their previous values.
     fn swap(mut self, detail: &mut OrderDetail) -> Self {
         swap(&mut self.refund_keys, &mut detail.refund_keys);
         swap(&mut self.created_at, &mut detail.created_at);
@@ -110,6 +112,7 @@ impl OrderAdditions {
 }
 
 impl OutcomeDetail {
+    /// Extracts the fields of `reply` that belong in the second list, or `None` if it has none.
     fn of(reply: &Reply) -> Option<Self> {
         match reply.result.as_ref().ok()? {
             Outcome::Row(row) | Outcome::Removed(row) if row.detail != RowDetail::default() => {
@@ -144,7 +147,7 @@ impl OutcomeDetail {
         }
     }
 
-    /// Returns `None` if the detail belongs to another kind of outcome.
+    /// Puts the decoded detail back into `reply`. Returns `None` if it belongs to another kind of outcome.
     fn attach_to(self, reply: &mut Reply) -> Option<()> {
         match (self, reply.result.as_mut().ok()?) {
             (Self::Row(detail), Outcome::Row(row) | Outcome::Removed(row)) => row.detail = detail,
@@ -178,6 +181,7 @@ const LOOK_ALIKE_STORE: u32 = u32::MAX;
 /// [`Refusal::BeforeShipment`] travels as a transfer's conflict, with this bit and the time in place of the received units.
 const BEFORE_SHIPMENT: u64 = 1 << 63;
 
+/// Rewrites the two refusals that released clients cannot decode as older ones with a marker value. Copies `replies` only if needed.
 fn in_frozen_form(replies: &[Reply]) -> Cow<'_, [Reply]> {
     let mut frozen = Cow::Borrowed(replies);
     for (position, reply) in replies.iter().enumerate() {
@@ -194,6 +198,7 @@ fn in_frozen_form(replies: &[Reply]) -> Cow<'_, [Reply]> {
     frozen
 }
 
+/// The inverse of [`in_frozen_form`]: restores a refusal that was sent as an older one with a marker value.
 fn leave_frozen_form(reply: &mut Reply) {
     if let Err(Refusal::UnknownItem { rows, omitted: LOOK_ALIKE_STORE }) = &reply.result
         && let [RowKey { store, item }] = &rows[..]
@@ -223,6 +228,7 @@ pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
     }
 }
 
+/// The `part` of each reply that has one, with the reply's position in the batch.
 fn by_position<T>(replies: &[Reply], part: impl Fn(&Reply) -> Option<T>) -> Vec<(usize, T)> {
     replies.iter().enumerate().filter_map(|(position, reply)| Some((position, part(reply)?))).collect()
 }
