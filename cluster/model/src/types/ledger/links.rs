@@ -190,6 +190,7 @@ impl ReasonCode {
 }
 
 impl TaggedMovement {
+    /// Stores `code`. Codes after `EmptyShelf` go into a field of their own, which older readers skip instead of failing to decode it.
     pub(crate) const fn set_reason_code(&mut self, code: ReasonCode) {
         if code as u8 > ReasonCode::EmptyShelf as u8 {
             self.later_reason_code = Some(code);
@@ -245,13 +246,13 @@ impl Movement {
             && stated() == Some(ReasonCode::SupplierReturn)
     }
 
-    /// How far a book entry was below 0.
+    /// How far below 0 the imported balance was, for a book entry that counted the row as 0. It is 0 for any other movement.
     #[must_use]
     pub fn deficit(&self) -> u64 {
         self.tagged().map_or(0, |tagged| tagged.deficit)
     }
 
-    /// Whether the movement restates a negative balance: as a book entry, or as a sale or a return of an earlier import.
+    /// Whether the movement comes from importing a negative balance: as a book entry with a deficit, or with the reason for that.
     #[must_use]
     pub fn is_of_negative_balance(&self) -> bool {
         self.deficit() > 0 || self.reason.as_ref().is_some_and(|reason| reason.as_str() == NEGATIVE_BALANCE)
@@ -271,7 +272,7 @@ impl Movement {
         self.tagged().is_some_and(|tagged| tagged.sale_stopped)
     }
 
-    /// Whether this is a book entry that agreed with the records. It is no part of the command among whose movements it stands.
+    /// Whether this is a book entry that matched the row's balance. It does not belong to the command whose movements surround it.
     #[must_use]
     pub fn has_agreed(&self) -> bool {
         self.tagged().is_some_and(|tagged| tagged.agreed.is_some())
@@ -289,7 +290,7 @@ impl Movement {
         incoming.map(|incoming| &incoming.to).or_else(|| self.tagged()?.blocked_to.as_ref())
     }
 
-    /// Whether the movement sold units that may have stayed on the shelf: a confirm, or the payment of an immediate order.
+    /// Whether the movement sold units that may still be on the shelf, as a confirm or an immediate order's payment does.
     pub(crate) fn is_sale_on_books(&self) -> bool {
         self.kind == MovementKind::Confirmed && self.reason_code() != Some(ReasonCode::HandOver)
     }

@@ -326,7 +326,7 @@ impl Movement {
         matches!(extension.reversal, Some(Reversal { kind: MovementKind::Counted, .. }))
     }
 
-    /// Whether this is no count, but the correction that cancels a late change which a count already includes.
+    /// Whether this `Counted` movement is not a real count, but the correction that offsets a late event which a count already includes.
     #[must_use]
     pub fn is_already_counted_correction(&self) -> bool {
         if let Some(tagged) = self.tagged() {
@@ -336,7 +336,7 @@ impl Movement {
             && self.reason.as_ref().is_some_and(|reason| reason.as_str() == ALREADY_COUNTED)
     }
 
-    /// Records an event and a time, in the cause if that has nothing else to say.
+    /// Stores a store event's id and time: in `cause` if that is free, and in the extension if it names a hold, transfer or the like.
     pub(crate) fn set_fact(&mut self, fact: FactCause) {
         match &mut self.cause {
             Cause::Row => self.cause = Cause::Fact(fact),
@@ -363,6 +363,7 @@ impl Movement {
         self.extension().map_or(0, |extension| extension.planned_buffer)
     }
 
+    /// The pre-ordered units that this movement's goods have supplied.
     pub(crate) fn supplied_preorders(&self) -> u64 {
         self.extension().map_or(0, |extension| extension.supplied)
     }

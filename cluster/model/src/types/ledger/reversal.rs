@@ -92,6 +92,7 @@ pub(crate) enum Document {
 }
 
 impl Original {
+    /// Extracts what is needed to reverse `movement`. `row_number` is the creation number of its row.
     pub(crate) fn of(movement: &Movement, row_number: Option<u64>, is_reversed: bool) -> Self {
         let document = match movement.cause {
             Cause::Hold { order: Some(order), .. } => Some(Document::Order(order)),
@@ -117,7 +118,7 @@ impl Original {
         }
     }
 
-    /// Adds what model version 8 needs to book the movement again.
+    /// Copies the fields of `movement` that are needed to book it again after a reversal, from model version 8 on.
     pub(crate) fn tagged_as(self, movement: &Movement) -> Self {
         let tagged = TaggedOriginal {
             actor: movement.actor.clone(),
@@ -135,12 +136,12 @@ impl Original {
         Self { tagged, ..self }
     }
 
-    /// When the movement occurred.
+    /// When the movement occurred: the time that its sender stated, or else its commit time.
     pub(crate) fn time(&self) -> UtcMillis {
         self.occurred_at.unwrap_or(self.committed_at)
     }
 
-    /// The record that the reversal changes, which may be archived.
+    /// The hold, order or transfer that a reversal of this movement changes, as an id for an archive look-up.
     pub(crate) fn archive_id(&self) -> Option<ArchiveId> {
         Some(match self.document? {
             Document::Hold(hold) => ArchiveId::Hold(hold),

@@ -32,7 +32,7 @@ tagged! {
 }
 
 impl Recorded {
-    /// The catalog entry.
+    /// The recorded catalog entry, if any, joined with its tagged fields, which are stored separately.
     #[must_use]
     pub fn entry(&self) -> Option<CatalogItem> {
         self.entry.clone().map(|(entry, tagged)| CatalogItem { tagged, ..entry })

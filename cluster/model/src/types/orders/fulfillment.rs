@@ -153,7 +153,7 @@ impl RefundKey {
     /// The bits of a hash that fit into such a key beside the order's id.
     pub(crate) const SHORT_BITS: u32 = 96;
 
-    /// The whole key. One from before model version 11 keeps all the bits of its hash.
+    /// The idempotency key for the payment provider: the order's id and the hash in hex, 24 digits or, before model version 11, 32.
     pub(crate) fn text(&self, order: OrderId) -> String {
         let digits = if self.hash >> Self::SHORT_BITS == 0 { 24 } else { 32 };
         format!("{order}-{:0digits$x}", self.hash)

@@ -51,7 +51,7 @@ impl Rerouting {
         Self { group, allow_split }
     }
 
-    /// Whether every line names this group.
+    /// Whether every line is sourced from the group within which the order may be rerouted.
     pub(crate) fn covers(&self, lines: &[SourcedLine]) -> bool {
         lines.iter().all(|line| matches!(&line.source, Source::Group { group, .. } if *group == self.group))
     }
@@ -132,12 +132,12 @@ impl OrderProgress {
         self.edited_lines() + cancelled + self.picks.len()
     }
 
-    /// An edit that changed no line counts as one.
+    /// The number of lines that all edits have added or removed. An edit that changed no line counts as one.
     pub(crate) fn edited_lines(&self) -> usize {
         self.edits.iter().map(|edit| (edit.added.len() + edit.removed.len()).max(1)).sum()
     }
 
-    /// Removes what concerns only other stores.
+    /// Removes the lines, picks and readiness of stores outside `stores`, for a caller that may see only those.
     pub(crate) fn restrict_to(&mut self, stores: &[StoreId]) {
         let has_own_lines = |lines: &mut Vec<Line>| {
             lines.retain(|line| stores.contains(&line.store));

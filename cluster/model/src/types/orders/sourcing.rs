@@ -121,7 +121,7 @@ pub struct GroupView {
 }
 
 impl GroupView {
-    /// The value for a conditional change.
+    /// The version that a conditional request must state: a hash of the stores and the strategy.
     #[must_use]
     pub fn version(&self) -> u64 {
         crate::codec::version_of(&(&self.stores, self.strategy))

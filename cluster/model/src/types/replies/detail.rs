@@ -99,6 +99,7 @@ pub struct TransferDetail {
 pub(crate) type TransferExtension = (Option<Box<BlockedGoods>>, u64);
 
 impl TransferDetail {
+    /// The fields that are encoded separately from the rest (blocked goods and excess units), or `None` if neither is set.
     pub(crate) fn extension(&self) -> Option<TransferExtension> {
         (self.blocked.is_some() || self.excess > 0).then(|| (self.blocked.clone(), self.excess))
     }

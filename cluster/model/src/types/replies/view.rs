@@ -234,8 +234,8 @@ impl OrderView {
         self.detail.as_ref().map_or_default(|detail| detail.fulfillment)
     }
 
-    /// Reduces the order to what a caller with only `stores` may see. If it is shared with another store, that is their own lines, and
-    /// no payment or amount. A store that only took back units of the order does not learn who bought them either.
+    /// Reduces the order to what a caller that is limited to `stores` may see. For an order that is shared with another store, that is
+    /// their own lines, without payments or amounts. A store that only took back returned units does not see the buyer either.
     pub fn restrict_to(&mut self, stores: &[StoreId]) {
         let is_shared = self.is_shared_beyond(stores);
         self.hold.restrict_to(stores);
@@ -256,7 +256,8 @@ impl OrderView {
         };
         // A fulfillment whose units another reporter has booked has no lines, and belongs to the whole order. A reversed one has no
         // content hash.
-        detail.fulfillments.retain_mut(|it| has_own_lines(&mut it.lines) || (!is_shared && it.content != 0));
+        let parts = &mut detail.fulfillments;
+        parts.retain_mut(|part| has_own_lines(&mut part.lines) || (!is_shared && part.content != 0));
         detail.tagged.weights.retain(|(_, line)| stores.contains(&line.store));
         detail.tagged.stopped.retain(|units| stores.contains(&units.row.store));
         detail.tagged.reported.retain(|total| stores.contains(&total.row.store));
@@ -265,7 +266,7 @@ impl OrderView {
         });
     }
 
-    /// Whether a store outside `stores` has a line, or had one whose price was refunded.
+    /// Whether the order involves a store outside `stores`: it has a line there, or a refund of a line that it had there.
     fn is_shared_beyond(&self, stores: &[StoreId]) -> bool {
         let mut refunded = self.detail.iter().flat_map(|detail| {
             let refunds = detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds);
@@ -297,10 +298,10 @@ impl OrderView {
         let mut tagged = std::mem::take(&mut detail.tagged);
         detail.refund_keys.clear();
         for refunds in [&mut detail.refunds, &mut tagged.withdrawn_refunds] {
-            refunds.retain_mut(|it| redact(&mut it.lines, &mut it.payment, &mut it.amount));
+            refunds.retain_mut(|refund| redact(&mut refund.lines, &mut refund.payment, &mut refund.amount));
             refunds.iter_mut().for_each(|refund| refund.content = 0);
         }
-        tagged.held_refunds.retain_mut(|it| {
+        tagged.held_refunds.retain_mut(|refund| {
             matches!(it.of, Owed::Refund(_)) && redact(&mut it.lines, &mut it.payment, &mut it.amount)
         });
         let has_bought = |payment: &Payment| {
@@ -438,13 +439,13 @@ impl TransferId {
 const CART_ORDER_MASK: u128 = 0x0000_0000_0000_0000_2c71_d40b_95ea_3f68;
 
 impl HoldId {
-    /// The id of the order that a cart becomes if its checkout names none. A second checkout is then a retry.
+    /// The order id that a checkout of this cart uses if it names none. It derives from the cart's id, so a second checkout is a retry.
     #[must_use]
     pub fn checkout_order(self) -> OrderId {
         OrderId::from_uuid(uuid::Uuid::from_u128(self.uuid().as_u128() ^ CART_ORDER_MASK))
     }
 
-    /// The request that the hold belongs to, if it belongs to any.
+    /// The inverse of [`TransferId::request_hold`]. The resulting transfer exists only if this hold was created for a request.
     #[must_use]
     pub fn as_request(self) -> TransferId {
         TransferId::from_uuid(uuid::Uuid::from_u128(self.uuid().as_u128() ^ REQUEST_HOLD_MASK))

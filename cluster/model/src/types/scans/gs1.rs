@@ -7,9 +7,11 @@ use crate::types::values::barcode::{GROUP_SEPARATOR, has_check_digit, in_element
 /// The application identifiers of net measures. A fourth digit gives the decimals of the six that follow.
 const MEASURES: [(&str, &str); 4] = [("310", "kg"), ("320", "lb"), ("315", "l"), ("311", "m")];
 
+/// Parses a GS1 label: its GTIN (application identifier 01 or 02), a measure (31xx), a count (30, 37), and whether it has a price (39).
 pub(super) fn read(text: &str) -> Option<Reading> {
     let fields = fields(text);
-    let value = |id: &str| fields.iter().find_map(|field| field.strip_prefix(id).filter(|it| is_number(it)));
+    let value =
+        |id: &str| fields.iter().find_map(|field| field.strip_prefix(id).filter(|digits| is_number(digits)));
     let count =
         |id: &str| value(id).filter(|digits| digits.len() <= 8)?.parse().ok().filter(|&count| count > 0);
     let (gtin, packs) = match in_link(text).or_else(|| in_elements(text)) {
@@ -27,7 +29,7 @@ pub(super) fn read(text: &str) -> Option<Reading> {
     Some(Reading { names: retail::spellings(gtin), contents })
 }
 
-/// Each application identifier, joined with its value.
+/// Splits a GS1 Digital Link's query or an element string into fields, each an application identifier followed by its value.
 fn fields(text: &str) -> Vec<String> {
     if in_link(text).is_some() {
         let query = text.split('#').next().and_then(|address| address.split_once('?')).unwrap_or_default().1;
@@ -47,7 +49,7 @@ fn fields(text: &str) -> Vec<String> {
     fields
 }
 
-/// The length of the first field, if no separator has to follow it.
+/// The length of the first field, including its application identifier, if GS1 fixes it. Other fields end with a separator.
 fn fixed_length(fields: &str) -> Option<usize> {
     match fields.as_bytes() {
         [b'0', b'0', ..] => Some(20),

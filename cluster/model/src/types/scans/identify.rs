@@ -79,8 +79,8 @@ impl From<ItemId> for Identified {
 }
 
 impl Identified {
-    /// The units that a till means by `stated`. Beside the label of a weighed item, some tills state the number of labels and others
-    /// the weight. Nobody sells 350 packs with the same label for 350 g, so a number that reaches the label's is a weight.
+    /// Converts the quantity that a till sent with a scan to stock units. For a weighed item, some tills send the number of labels and
+    /// others the weight. With a label for 350 g, 2 means 700 g, but 350 or more is taken as the weight itself.
     ///
     /// # Errors
     /// If neither the label nor the till states the weight of a weighed item.
@@ -117,7 +117,8 @@ impl Identified {
     }
 }
 
-/// Finds what a store has named. An unknown id is tried as a code and the reverse, because many tills have one field for both.
+/// Resolves a store's item id or barcode to an item and the units per scan, or `None` if nothing matches. An unknown id is tried as a code
+/// and vice versa, because many tills have one field for both.
 ///
 /// # Errors
 /// The first error of `index`.
@@ -159,6 +160,7 @@ impl Code {
     }
 }
 
+/// The ways to read a scan, in order of priority: as a GS1 label or literally, as other spellings of a GTIN, and as a scale label.
 fn readings<'a>(text: &'a str, labels: &'a [ScaleLabel]) -> impl Iterator<Item = Reading> + 'a {
     let (data, plain) = (without_symbology(text), |names| Reading { names, contents: Contents::default() });
     let literal = plain(vec![text.to_owned(), data.to_owned()]);
@@ -171,7 +173,7 @@ fn readings<'a>(text: &'a str, labels: &'a [ScaleLabel]) -> impl Iterator<Item =
     first.into_iter().flatten().chain(respelled).chain(labels.iter().filter_map(move |rule| rule.read(data)))
 }
 
-/// `per_code` is the quantity that the catalog has for the code.
+/// What one scan stands for, given the label's `contents`, the catalog's quantity for the code (`per_code`) and the item's `unit`.
 fn per_scan(contents: &Contents, per_code: u64, unit: Option<Unit>) -> PerScan {
     let Contents { measure, pieces, packs, has_price } = contents;
     let packed = per_code.saturating_mul(packs.unwrap_or(1));

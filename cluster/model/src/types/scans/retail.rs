@@ -21,6 +21,7 @@ pub fn spellings(number: &str) -> Vec<String> {
         .collect()
 }
 
+/// Expands an 8-digit UPC-E to its 12-digit UPC-A. The seventh digit says where the zeros go. `None` if the check digit is wrong.
 fn expand_upc_e(code: &str) -> Option<String> {
     let &[b'0' | b'1', _, _, _, _, _, last, _] = code.as_bytes() else { return None };
     let parts = match last {
@@ -32,6 +33,7 @@ fn expand_upc_e(code: &str) -> Option<String> {
     Some(parts.concat() + &code[7..]).filter(|upc| has_check_digit(upc))
 }
 
+/// The 8-digit UPC-E that expands to this 12-digit UPC-A, if there is one.
 fn compress_upc_a(code: &str) -> Option<String> {
     let candidates = [
         [&code[..3], &code[8..11], &code[3..4]],
@@ -43,7 +45,7 @@ fn compress_upc_a(code: &str) -> Option<String> {
     short.find(|short| expand_upc_e(short).as_deref() == Some(code))
 }
 
-/// The EAN-13 or UPC-A before the two or five digits that give a magazine's issue or a book's price.
+/// Strips the add-on of two or five digits (a magazine's issue, a book's price) from an EAN-13 or UPC-A. `None` without an add-on.
 pub fn before_add_on(text: &str) -> Option<&str> {
     [13, 12].into_iter().find_map(|length| {
         let (gtin, rest) = text.split_at_checked(length)?;

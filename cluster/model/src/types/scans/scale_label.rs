@@ -29,7 +29,7 @@ pub struct ScaleLabel {
 }
 
 impl ScaleLabel {
-    /// The value for a conditional change of `rules`, if there are any.
+    /// The version that a conditional request must state: a hash of `rules`, or `None` if there are none.
     #[must_use]
     pub fn version(rules: &[Self]) -> Option<u64> {
         (!rules.is_empty()).then(|| crate::codec::version_of(rules))
@@ -45,8 +45,10 @@ impl ScaleLabel {
         self.pattern.split(|symbol: char| !symbol.is_ascii_digit()).next().unwrap_or_default()
     }
 
+    /// Whether the unit is valid and the pattern has 12 symbols: digits, then `I`s, then `W`s or `P`s, with `X`s anywhere after the digits.
     pub(crate) fn is_valid(&self) -> bool {
-        let mut parts = Vec::from_iter(self.pattern[self.prefix().len()..].bytes().filter(|&it| it != b'X'));
+        let mut parts =
+            Vec::from_iter(self.pattern[self.prefix().len()..].bytes().filter(|&symbol| symbol != b'X'));
         parts.dedup();
         self.pattern.len() == DATA_DIGITS
             && !self.prefix().is_empty()
@@ -59,6 +61,7 @@ impl ScaleLabel {
         self.prefix().starts_with(other.prefix()) || other.prefix().starts_with(self.prefix())
     }
 
+    /// Parses `text` as a label of this layout. Returns the codes under which its item may be stored, and its weight if it has one.
     pub(super) fn read(&self, text: &str) -> Option<Reading> {
         let label = format!("{:0>13}", text.trim_start_matches('0'));
         if !is_number(text) || text.len() < DATA_DIGITS || label.len() != 13 {
@@ -68,12 +71,13 @@ impl ScaleLabel {
             return None;
         }
         let digits = |symbol: char| -> String {
-            self.pattern.chars().zip(label.chars()).filter(|it| it.0 == symbol).map(|it| it.1).collect()
+            let pairs = self.pattern.chars().zip(label.chars());
+            pairs.filter(|&(kind, _)| kind == symbol).map(|(_, digit)| digit).collect()
         };
         let (head, number) = (label.get(..=self.pattern.rfind('I')?)?, digits('I'));
         // Shops store such an item as a label with a value of zero, as the label's start, or as its number.
-        let blank =
-            (0..10).map(|check| format!("{head:0<DATA_DIGITS$}{check}")).find(|it| has_check_digit(it))?;
+        let mut candidates = (0..10).map(|check| format!("{head:0<DATA_DIGITS$}{check}"));
+        let blank = candidates.find(|code| has_check_digit(code))?;
         let mut names = retail::spellings(&blank);
         names.push(format!("{head:0<13}"));
         for name in [head, &number] {
@@ -81,9 +85,7 @@ impl ScaleLabel {
             names.extend((0..=zeros).map(|dropped| name[dropped..].to_owned()));
         }
         let measure = digits('W').parse().ok().zip(self.unit.clone().or_else(|| Unit::new("kg", 3).ok()));
-        Some(Reading {
-            names,
-            contents: Contents { has_price: measure.is_none(), measure, ..Contents::default() },
-        })
+        let contents = Contents { has_price: measure.is_none(), measure, ..Contents::default() };
+        Some(Reading { names, contents })
     }
 }

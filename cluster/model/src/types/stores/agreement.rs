@@ -30,7 +30,7 @@ pub struct AgreedRows {
 }
 
 impl AgreedRows {
-    /// The rows' slots, ascending.
+    /// Decodes the rows' slots in ascending order from `slot_gaps`, which stores the difference between each slot and the previous one.
     pub(crate) fn slots(&self) -> impl Iterator<Item = u32> {
         self.slot_gaps.iter().take(MAX_AGREEMENT_ROWS).scan(0_u32, |slot, &gap| {
             *slot = slot.checked_add(gap)?;

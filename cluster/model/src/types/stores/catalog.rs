@@ -111,7 +111,7 @@ impl TaggedItem {
         earlier_costs: None,
     };
 
-    /// `now` is the time of the put if costs are dated.
+    /// Applies the fields that a put states, and keeps the others. `now` is the time of the put, or `None` if costs have no history.
     pub(crate) fn with_details(mut self, details: ItemDetails, now: Option<UtcMillis>) -> Self {
         if let Some(costs) = details.costs {
             self.set_costs(costs);
@@ -130,7 +130,7 @@ impl TaggedItem {
         }
     }
 
-    /// The fields of the target of a merge. It takes those that it lacks from its `alias`, whose goods it gets.
+    /// Fills the fields that the target of a merge lacks from `alias`, the item that is merged into it.
     pub(crate) fn completed_from(mut self, alias: Self) -> Self {
         if self.cost.is_none() && (alias.cost.is_some() || !self.has_cost_history()) {
             self.copy_costs(&alias);
@@ -162,11 +162,12 @@ impl CatalogItem {
         self.hash_with(self.tagged.clone())
     }
 
-    /// The version as the import and the undo of release 0.5 compute it, which know no cost history.
+    /// The version as release 0.5 computes it for imports and undos. That release has no cost history, so the hash omits it.
     pub(crate) fn released_version(&self) -> u64 {
         self.hash_with(TaggedItem { cost_since: UtcMillis(0), earlier_costs: None, ..self.tagged.clone() })
     }
 
+    /// Hashes the entry with `tagged` as its tagged fields.
     fn hash_with(&self, mut tagged: TaggedItem) -> u64 {
         // A put cannot change a launch, and a client that computes the version cannot read all of it.
         tagged.launch = None;
@@ -175,7 +176,7 @@ impl CatalogItem {
 }
 
 impl StopSale {
-    /// The value for a conditional change.
+    /// The version that a conditional request must state: a hash of the stop-sale.
     #[must_use]
     pub fn version(&self) -> u64 {
         codec::version_of(self)

@@ -50,7 +50,7 @@ impl TaggedItem {
         self.set_costs(self.costs().into_iter().chain([(from, cost)]));
     }
 
-    /// Replaces all costs. Each of `costs` replaces those before it that are not older, and adds nothing if it repeats the previous cost.
+    /// Replaces the cost history. Each of `costs` overrides those listed before it with the same or a later date. Repeats are dropped.
     pub fn set_costs(&mut self, costs: impl IntoIterator<Item = DatedCost>) {
         let mut kept = Vec::<DatedCost>::new();
         for (from, cost) in costs {
@@ -69,8 +69,8 @@ impl TaggedItem {
         self.earlier_costs = (!kept.is_empty()).then(|| kept.into());
     }
 
-    /// Sets the cost from `now` on. It replaces no earlier cost even if the clock has been put back. A first cost gets no date,
-    /// so that a change which is then dated in the past does not replace it.
+    /// Sets the cost from `now` on, or just after the current cost's date if the clock was put back, so that no history is lost. An item's
+    /// first cost gets no date, so that a later, backdated change does not replace it.
     pub(crate) fn change_cost(&mut self, now: UtcMillis, cost: Option<Amount>) {
         let is_first = self.cost.is_none() && !self.has_cost_history();
         let from = if is_first {
@@ -93,10 +93,11 @@ impl TaggedItem {
     /// [`crate::MAX_RUN_CHANGES`].
     pub(crate) fn drop_shared_costs(&mut self, other: &mut Self) {
         let (Some(own), Some(others)) = (&self.earlier_costs, &other.earlier_costs) else { return };
-        let mut shared = Vec::from_iter(own.iter().copied().filter(|it| others.binary_search(it).is_ok()));
+        let mut shared =
+            Vec::from_iter(own.iter().copied().filter(|cost| others.binary_search(cost).is_ok()));
         shared.truncate(shared.len().saturating_sub(RECORDED_SHARED_COSTS));
         for earlier in [&mut self.earlier_costs, &mut other.earlier_costs].into_iter().flatten() {
-            *earlier = earlier.iter().copied().filter(|it| shared.binary_search(it).is_err()).collect();
+            *earlier = earlier.iter().copied().filter(|cost| shared.binary_search(cost).is_err()).collect();
         }
     }
 }

@@ -50,7 +50,7 @@ pub enum FactKind {
 }
 
 impl FactKind {
-    /// How the quantity beside a code is read, unless the sender states that. A return mirrors its sale.
+    /// The default rule for whether a quantity beside a barcode counts labels or units. A return is read like a sale.
     pub(crate) const fn qty_rule(self) -> QtyRule {
         match self {
             Self::Receipt(_, ReceiptKind::Delivery) => QtyRule::Delivery,
@@ -261,7 +261,7 @@ impl Command {
         Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup: None })
     }
 
-    /// How far a book entry is below 0. A count with an event id has no deficit, because voids book it again without its options.
+    /// How far below 0 an imported balance is, for a count of 0. A count with an event id has none, because a void would lose the option.
     pub(crate) fn deficit(&self) -> u64 {
         let is_empty = |fact: FactRef<'_>| {
             matches!(fact.kind, FactKind::Count { counted: 0, .. }) && fact.event.is_none()

@@ -28,11 +28,12 @@ tagged! {
 }
 
 impl ItemPatch {
-    /// Completes the name, codes and components that a put states in `entry` from the `current` entry.
+    /// Turns `entry`, the fields that a patch states, into the full new entry. It copies the kept fields from `current`, removes and adds
+    /// codes, and keeps the current quantity of each code for which the patch states none.
     pub(crate) fn complete(&self, entry: &mut CatalogItem, current: Option<CatalogItem>) {
         let unquantified = BTreeSet::from_iter(self.unquantified_codes.iter().map(Code::key));
         let known =
-            current.iter().flat_map(|it| &it.codes).map(|(code, qty)| (code.key().into_owned(), *qty));
+            current.iter().flat_map(|item| &item.codes).map(|(code, qty)| (code.key().into_owned(), *qty));
         let kept = BTreeMap::from_iter(known.filter(|(key, _)| unquantified.contains(key.as_str())));
         if let Some(current) = current {
             if self.keep_name {
@@ -61,7 +62,7 @@ impl ItemPatch {
         }
     }
 
-    /// The attributes that result from `current`.
+    /// Applies the patch's removals and additions to the `current` attributes. Returns `None` if none is left.
     pub(crate) fn attributes(&self, current: Option<&Metadata>) -> Result<Option<Metadata>, CatalogRefusal> {
         let mut pairs = current.map(Metadata::as_map).cloned().unwrap_or_default();
         for key in &self.removed_attributes {

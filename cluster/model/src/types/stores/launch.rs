@@ -26,18 +26,18 @@ tagged! {
 }
 
 impl Launch {
-    /// The value for a conditional change. It covers the terms, and not the counters.
+    /// The version that a conditional request must state: a hash of the start time and the limit, and not of the counters.
     #[must_use]
     pub fn version(&self) -> u64 {
         crate::codec::version_of(&(self.starts_at, self.limit_per_owner))
     }
 
-    /// The ids under which its units are counted.
+    /// The ids under which the launch's units are counted: its own, and those of the launches that it has absorbed.
     pub(crate) fn ids(&self) -> impl Iterator<Item = u64> + Clone {
         [self.id].into_iter().chain(self.merged.iter().copied())
     }
 
-    /// Takes over the counters of another launch, and whichever of its terms are stricter.
+    /// Absorbs the launch of a merged item: takes over its counters, the later start time and the lower limit.
     pub(crate) fn absorb(&mut self, other: &Self) {
         self.starts_at = self.starts_at.max(other.starts_at);
         self.limit_per_owner = self.limit_per_owner.into_iter().chain(other.limit_per_owner).min();

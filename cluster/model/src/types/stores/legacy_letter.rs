@@ -21,6 +21,7 @@ struct Members<'a> {
     lines: Option<&'a RawValue>,
 }
 
+/// Parses one member of a JSON body. `None` if it is absent or has another type.
 fn read<T: DeserializeOwned>(member: Option<&RawValue>) -> Option<T> {
     serde_json::from_str(member?.get()).ok()
 }
@@ -47,7 +48,7 @@ impl LetterSummary {
         };
         let event_id: Option<EventId> = read(members.event_id);
         let is_code =
-            |text: &str| !text.is_empty() && text.bytes().all(|it| matches!(it, b'a'..=b'z' | b'_'));
+            |text: &str| !text.is_empty() && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'_'));
         let cause = match reason.split_once(": ") {
             Some((code, _)) if is_code(code) => code,
             _ if direction == Direction::ToStore => "delivery_failed",

@@ -99,7 +99,7 @@ impl LetterCause {
         Self { kind, code, ..Self::default() }
     }
 
-    /// Takes the item or the barcode that the refusal of an event names, if it names one.
+    /// Sets the cause's item or barcode to the one that `refusal` names, if it names one.
     #[must_use]
     pub fn about(mut self, refusal: &Refusal) -> Self {
         match refusal {
@@ -160,8 +160,8 @@ impl From<LetterCause> for LetterSummary {
 }
 
 impl LetterSummary {
-    /// The event id that deleting the letter uses up. A malformed event can never be booked, so its id stays free for the corrected
-    /// one. A reused id belongs to the earlier event.
+    /// The event id to mark as used when this letter is deleted, so that a resent event stays discarded. `None` for a notice, for a
+    /// malformed event, whose corrected form needs the id, and for a reused id, which belongs to the earlier event.
     pub(crate) fn discarded_event(self) -> Option<EventId> {
         let keeps_id = self.kind == LetterKind::Notice
             || [CauseCode::MALFORMED, CauseCode::EVENT_EXISTS].iter().any(|code| code.as_str() == self.cause);
@@ -196,6 +196,7 @@ pub enum LetterRoom {
 impl LetterRoom {
     pub(crate) const ALL: [Self; 3] = [Self::Failures, Self::Notices, Self::ReceiptNotices];
 
+    /// The category whose capacity a letter of this kind and cause counts against.
     pub(crate) fn of(kind: LetterKind, cause: &str) -> Self {
         match (kind, cause) {
             (LetterKind::Failure, _) => Self::Failures,

@@ -23,7 +23,7 @@ pub struct Merge {
 }
 
 impl Merge {
-    /// A step of up to 1,000 stores, which write about as many movements as a large batch.
+    /// One step of a merge. It covers up to 1,000 stores, which write about as many movements as a large batch.
     #[must_use]
     pub const fn new(item: ItemId, into: ItemId, balances: Option<MergeBalances>) -> Self {
         Self { item, into, balances, max_stores: 1000 }

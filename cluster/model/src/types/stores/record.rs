@@ -64,17 +64,17 @@ tagged! {
 }
 
 impl StoreRecord {
-    /// The value for a conditional change.
+    /// The version that a conditional request must state: a hash of the record.
     #[must_use]
     pub fn version(&self) -> u64 {
         crate::codec::version_of(self)
     }
 
-    /// The record after `change`, at the time `now`.
+    /// The record after applying `change` at `now`. Setting the state clears a scheduled pause, unless the change states its times too.
     pub(crate) fn changed(&self, change: &StoreChange, now: UtcMillis) -> Self {
         let kept = |time: Option<UtcMillis>| time.filter(|_| change.state.is_none());
         let paused_from = change.paused_from.unwrap_or(kept(self.paused_from));
-        // A pause that is moved beyond its old end has none.
+        // A pause whose start moves past its old end becomes open-ended.
         let old_end = kept(self.paused_until).filter(|&until| paused_from < Some(until));
         let changed = Self {
             name: change.name.clone().unwrap_or_else(|| self.name.clone()),
@@ -85,7 +85,7 @@ impl StoreRecord {
         changed.advanced_to(now)
     }
 
-    /// The record once the times of its pause have taken effect.
+    /// The record with its state brought up to `now`: a scheduled pause starts or ends. Closing a store cancels its pause.
     pub(crate) fn advanced_to(self, now: UtcMillis) -> Self {
         let without_pause = |state| Self { name: self.name.clone(), state, ..Self::default() };
         match (self.paused_from, self.paused_until) {
@@ -97,7 +97,7 @@ impl StoreRecord {
         }
     }
 
-    /// When the state changes by itself.
+    /// When a scheduled pause next starts or ends, if ever.
     pub(crate) const fn next_change(&self) -> Option<UtcMillis> {
         match self.state {
             TradingState::Open => self.paused_from,

@@ -65,7 +65,7 @@ pub enum StocktakeAction {
 }
 
 impl StocktakeAction {
-    /// The number of items, tallies or counts that the action carries, and one for itself.
+    /// The size of the action in records: 1, plus its items, tallies or counts. A category counts as the most items that it could have.
     pub(crate) fn records(&self) -> usize {
         1 + match self {
             Self::Open { scope, .. } if matches!(**scope, StocktakeScope::Category(_)) => MAX_STOCKTAKE_ITEMS,

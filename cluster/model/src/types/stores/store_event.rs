@@ -112,7 +112,7 @@ pub enum StoreEventKind {
 }
 
 impl StoreEventKind {
-    /// How the quantity beside a code is read, unless the sender states that.
+    /// The default rule for whether a quantity beside a barcode counts labels or units.
     pub(crate) const fn qty_rule(&self) -> QtyRule {
         match self {
             Self::Scan { kind, .. } => kind.qty_rule(),
@@ -176,6 +176,7 @@ impl StoreEvent {
         Command::StoreEvent(Box::new(self))
     }
 
+    /// The first model version that supports this kind of event.
     pub(crate) const fn model_version(&self) -> u32 {
         match self.kind {
             StoreEventKind::Adjustment { .. } => 9,

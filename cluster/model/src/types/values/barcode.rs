@@ -20,6 +20,7 @@ impl Code {
     }
 }
 
+/// Implements [`Code::key`] for text that is not a validated `Code`.
 pub(crate) fn key_of(code: &str) -> Cow<'_, str> {
     let data = without_symbology(code);
     let gtin =
@@ -27,12 +28,12 @@ pub(crate) fn key_of(code: &str) -> Cow<'_, str> {
     gtin.map_or(Cow::Borrowed(code), |gtin| Cow::Owned(format!("{gtin:0>GTIN_DIGITS$}")))
 }
 
-/// A scanner can prefix the symbology, as in `]E0` or `]C1`.
+/// Strips the symbology identifier that a scanner may prefix, such as `]E0` or `]C1`.
 pub(crate) fn without_symbology(code: &str) -> &str {
     code.strip_prefix(']').and_then(|rest| rest.get(2..)).unwrap_or(code)
 }
 
-/// The check digit is not verified here, because shops number their own goods without one.
+/// Whether `text` has 8 or 12 to 14 digits. The check digit is not verified, because shops number their own goods without one.
 fn is_gtin(text: &str) -> bool {
     matches!(text.len(), 8 | 12..=GTIN_DIGITS) && text.bytes().all(|byte| byte.is_ascii_digit())
 }
@@ -69,6 +70,7 @@ pub(crate) fn in_elements(text: &str) -> Option<&str> {
     })
 }
 
+/// Whether `gtin` is a GTIN whose last digit is a valid GS1 modulo-10 check digit.
 pub(crate) fn has_check_digit(gtin: &str) -> bool {
     let weighted = gtin.bytes().rev().zip([1, 3].into_iter().cycle());
     is_gtin(gtin) && weighted.map(|(digit, weight)| u32::from(digit - b'0') * weight).sum::<u32>() % 10 == 0

@@ -87,8 +87,8 @@ impl Rule {
         }
     }
 
-    /// Whether `text` is valid and normalized at a glance. Most ids are, so this is the fast path of validation, which the decoder
-    /// runs twice per line.
+    /// The fast path of validation: whether `text` has a valid length and only ASCII letters, digits and `-`, which every rule allows. Most
+    /// ids pass, and the decoder validates two for each line.
     #[inline]
     pub(crate) fn is_plain(self, text: &str) -> bool {
         (1..=self.max_bytes()).contains(&text.len())
@@ -147,6 +147,7 @@ fn is_ascii_id_byte(byte: u8) -> bool {
         || matches!(byte, b'-' | b'_' | b'.' | b':' | b'~' | b'@' | b'+' | b'=' | b',')
 }
 
+/// Whether `c` may appear in an id. The last two code points of every Unicode plane are noncharacters.
 fn is_printable(c: char) -> bool {
     let ends_plane = u32::from(c) & 0xfffe == 0xfffe;
     c.is_ascii_graphic() || !(ends_plane || is_among(c, &UNPRINTABLE))

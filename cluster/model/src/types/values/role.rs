@@ -145,14 +145,14 @@ impl Roles {
         self.0 & granting != 0
     }
 
-    /// Whether these roles may see costs and stock value. A limited role marks a key that is on a shop floor or in a browser, so
-    /// `read` beside it is not enough.
+    /// Whether these roles may see costs and stock value: with `stock`, or with `read` and no limited role. A limited role marks a key that
+    /// is on a shop floor or in a browser.
     #[must_use]
     pub const fn see_costs(self) -> bool {
         self.allow(Role::Stock) || (self.contains(RoleName::Read) && !self.has_limited())
     }
 
-    /// Whether the set has this very role.
+    /// Whether the set has exactly this role. Unlike [`Self::allow`], it ignores roles that imply it.
     #[must_use]
     pub const fn contains(self, role: RoleName) -> bool {
         self.0 & role as u8 != 0
@@ -170,7 +170,7 @@ impl Roles {
         RoleName::ALL.into_iter().filter(|&role| role.is_limited() && self.contains(role)).collect()
     }
 
-    /// The other roles in the set, in the order in which `Role` declares them.
+    /// The roles in the set that are not limited ones, in the order in which `Role` declares them.
     #[must_use]
     pub fn list(self) -> Vec<Role> {
         Role::ALL.into_iter().filter(|role| self.0 & *role as u8 != 0).collect()

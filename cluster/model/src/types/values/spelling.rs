@@ -10,19 +10,19 @@ use crate::StoreId;
 const FOLDED: [(char, char); 3] = [('\0', '\u{587}'), ('\u{1e00}', '\u{1fff}'), ('\u{ff21}', '\u{ff5a}')];
 
 impl StoreId {
-    /// What ids share if they differ only in case, accents or spaces: `León Sur` and `LEONSUR` both give `leonsur`.
+    /// A key that is equal for ids that differ only in case, accents or spaces: `León Sur` and `LEONSUR` both give `leonsur`.
     #[must_use]
     pub fn look_alike_key(&self) -> String {
         let id = self.as_str();
         let mut key = String::with_capacity(id.len());
-        for character in id.chars().filter(|&it| !is_among(it, &SPACES)) {
+        for character in id.chars().filter(|&c| !is_among(c, &SPACES)) {
             if !is_among(character, &FOLDED) {
                 key.push(character);
                 continue;
             }
             let letters = DecomposingNormalizerBorrowed::new_nfd()
                 .normalize_iter(std::iter::once(character))
-                .filter(|it| !('\u{300}'..='\u{36f}').contains(it));
+                .filter(|c| !('\u{300}'..='\u{36f}').contains(c));
             // The round trip unites the forms that share a capital, such as `ß` and `ss`.
             let lower = letters
                 .flat_map(char::to_lowercase)
@@ -41,13 +41,13 @@ impl StoreId {
     }
 }
 
-/// What the spellings of one number share: `ALB-080`, `alb 80` and `ALB80` all give `alb80`. A separator counts only between digits,
-/// where `1-23` is not `12-3`. Other characters than ASCII stay, so that the key does not depend on a version of Unicode.
+/// A key that is equal for all spellings of a document number: `ALB-080`, `alb 80` and `ALB80` all give `alb80`. A separator is kept only
+/// between digits, so `1-23` is not `12-3`. Non-ASCII characters are kept, so that the key does not depend on a Unicode version.
 #[must_use]
 pub fn spelling_key(number: &str) -> String {
     let is_digit = |character: char| character.is_ascii_digit();
     let mut key = String::new();
-    for part in number.split(|it: char| it.is_ascii() && !it.is_ascii_alphanumeric()) {
+    for part in number.split(|c: char| c.is_ascii() && !c.is_ascii_alphanumeric()) {
         if key.ends_with(is_digit) && part.starts_with(is_digit) {
             key.push('-');
         }

@@ -33,8 +33,10 @@ const MEASURES: [(&str, Dimension, u128); 8] = [
     ("cm", Dimension::Length, 10_000_000_000),
 ];
 
+/// Looks up a standard unit such as `kg` by any of its names, and returns its dimension and size.
 fn measure_named(name: &str) -> Option<(Dimension, u128)> {
-    let known = MEASURES.iter().find(|(names, ..)| names.split(' ').any(|it| it.eq_ignore_ascii_case(name)));
+    let known =
+        MEASURES.iter().find(|(names, ..)| names.split(' ').any(|one| one.eq_ignore_ascii_case(name)));
     known.map(|&(_, dimension, size)| (dimension, size))
 }
 
@@ -66,7 +68,7 @@ impl Unit {
         Some(Self { name, decimals }).filter(Self::is_valid).ok_or(UnitError)
     }
 
-    /// A command is checked when it is applied, and not when it is decoded.
+    /// Whether the name and decimals are within their limits. Decoding does not check this, so a command does when it is applied.
     pub(crate) fn is_valid(&self) -> bool {
         let name = self.name();
         name.len() <= MAX_UNIT_NAME_BYTES && name.trim_ascii() == name && self.decimals <= MAX_UNIT_DECIMALS
@@ -97,12 +99,12 @@ impl Unit {
         self.decimals > 0 || measure_named(self.name()).is_some()
     }
 
-    /// Whether a quantity of 1, such as a gram, is too little to be a pack.
+    /// Whether the unit is so small (a gram, say) that a quantity of 1 cannot mean one pack.
     pub(crate) fn is_fine_grained(&self) -> bool {
         self.decimals > 0 || ["g", "ml", "cm"].map(measure_named).contains(&measure_named(self.name()))
     }
 
-    /// Converts a whole quantity of the unit `from` to the nearest one of this unit, if they measure the same thing.
+    /// Converts `qty` from the unit `from` to this unit, rounding to the nearest. `None` if their dimensions differ or it overflows.
     #[must_use]
     pub fn convert(&self, qty: u64, from: &Self) -> Option<u64> {
         let (from_size, size) = match (measure_named(from.name()), measure_named(self.name())) {
@@ -131,7 +133,7 @@ pub enum DecimalError {
     TooLarge,
 }
 
-/// Converts a number such as `-0.350` to a whole quantity. It never rounds.
+/// Parses a decimal as a whole number of the unit's smallest steps: `-0.350` with 3 decimals gives -350. It never rounds.
 ///
 /// # Errors
 /// If the text is no number, or the quantity is not whole or too large.
@@ -139,7 +141,7 @@ pub fn to_whole(text: &str, decimals: u8) -> Result<i64, DecimalError> {
     let (unsigned, width) = (text.strip_prefix(['-', '+']).unwrap_or(text), usize::from(decimals));
     let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
     if whole.len() + fraction.len() == 0
-        || !whole.bytes().chain(fraction.bytes()).all(|it| it.is_ascii_digit())
+        || !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit())
     {
         return Err(DecimalError::NotANumber);
     }
