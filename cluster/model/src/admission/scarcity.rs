@@ -33,7 +33,7 @@ impl Admission<'_> {
         }
         let due = self
             .due_lines
-            .get_or_init(|| Some(inventory.holds.rows_due_by(self.stamped_by, MAX_DUE_LINES)?.len()));
+            .get_or_init(|| Some(inventory.holds.overdue_rows_at(self.stamped_by, MAX_DUE_LINES)?.len()));
         let own = self.record_of(command).map_or(0, |id| self.size_of(id, command).lines);
         let mut offering =
             self.pending().fold((*due)? as u64 + own, |sum, entry| sum.saturating_add(entry.restocked_rows));

@@ -139,7 +139,7 @@ impl Inventory {
 
     /// Restores to their tables the archived holds, orders and transfers that `requests` need, including those that the stored response to
     /// a retry shows. They come from the archive tail or from the leader's look-up in `step`.
-    pub(super) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
+    pub(super) fn restore_archived_records(&mut self, step: &Step, requests: &[Request]) {
         let bounds = self.archive.bounds();
         if bounds.covered == bounds.last && step.found.is_empty() {
             return;
@@ -225,7 +225,11 @@ impl Inventory {
     fn keep_delivery_reference(&mut self, ix: TransferSlot) {
         let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
         if let Some(reference) = &tagged.reference
-            && self.deliveries_beside(id).into_iter().flatten().any(|other| other != ArchiveId::Transfer(id))
+            && self
+                .deliveries_sharing_reference(id)
+                .into_iter()
+                .flatten()
+                .any(|other| other != ArchiveId::Transfer(id))
         {
             let shared = (to, reference.clone());
             let owner = self.owner_of_row(to);

@@ -91,7 +91,7 @@ impl Inventory {
             self.clock.utc_offset_ms = Some(offset);
         }
         self.clock.now = self.clock.now.max(entry.stamp);
-        self.follow_clock_step(old_offset_ms);
+        self.redate_counts_after_clock_step(old_offset_ms);
         self.sweep_monitors(self.clock.utc().0.0.abs_diff(before.0));
         self.sweep_stocktakes();
         self.holds.advance_to(self.clock.now);
@@ -99,7 +99,7 @@ impl Inventory {
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
         self.raise_due_reviews(&mut step);
-        self.stop_new_rows(&mut step);
+        self.apply_stop_sales_to_new_rows(&mut step);
         self.sweep_pauses(&mut step);
         self.sweep_launches();
         self.forget_recent(entry.requests.len());
@@ -148,7 +148,7 @@ impl Inventory {
                         }
                         replies.push(reply);
                     }
-                    self.review_arrivals(&mut step);
+                    self.update_receipt_notices(&mut step);
                     self.end_command(&mut step);
                 }
             }
@@ -169,7 +169,7 @@ impl Inventory {
         let is_current = self.accept_lookup(step, lookup);
         self.archive_oldest(requests.len(), step.records.len());
         if is_current {
-            self.bring_back(step, requests);
+            self.restore_archived_records(step, requests);
         }
         is_current
     }

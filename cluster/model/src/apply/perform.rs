@@ -14,7 +14,7 @@ impl Inventory {
         } else {
             self.check_request(step, request).and_then(|()| self.convert_and_run(step, request, None))
         };
-        self.stop_new_rows(step);
+        self.apply_stop_sales_to_new_rows(step);
         decision
     }
 
@@ -103,7 +103,7 @@ impl Inventory {
             self.note_occurrence(step, first, occurred_at);
         }
         if let Some(staff) = envelope.staff {
-            step.name_staff(first, request.actor.as_ref(), staff);
+            step.record_staff(first, request.actor.as_ref(), staff);
         }
         if sequel == Sequel::None {
             return Ok(success);

@@ -10,7 +10,7 @@ impl Inventory {
     /// Runs after each command, also within an atomic batch. If the receipt heuristic is on, passes it the changed rows. Otherwise discards
     /// the heuristic's records for those rows, and closes the receipt notice of each row that was physically counted.
     #[inline]
-    pub(super) fn review_arrivals(&mut self, step: &mut Step) {
+    pub(super) fn update_receipt_notices(&mut self, step: &mut Step) {
         if step.arrival_changes.is_empty() {
             return;
         }

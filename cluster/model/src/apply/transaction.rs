@@ -76,7 +76,7 @@ impl Inventory {
             replies.push(
                 self.version_refusal(&request.command).map_or_else(|| self.decide(step, request), refused),
             );
-            self.review_arrivals(step);
+            self.update_receipt_notices(step);
         }
         let mutations = self.undo.end();
         if replies[1..].iter().all(|reply| reply.result.is_ok()) {

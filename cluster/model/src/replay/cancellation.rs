@@ -10,7 +10,7 @@ use crate::{Inventory, RefundId, Refusal};
 
 impl Inventory {
     /// Cancels under the rules from before held refunds, so that every refund is due at once.
-    pub(crate) fn cancel_before_holds(
+    pub(crate) fn cancel_before_held_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

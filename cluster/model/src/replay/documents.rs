@@ -149,7 +149,7 @@ impl Inventory {
             blocked.iter().filter_map(|&id| self.transfers.find(id)).map(|ix| self.transfers.get(ix));
         let had_left =
             |id| report.occurred_at.is_none_or(|time| self.recent.departure_times().get(id) <= Some(&time));
-        let mut named = self.transfers.arriving_with(row, reference).chain(blocked).filter(|it| {
+        let mut named = self.transfers.arriving_with_reference(row, reference).chain(blocked).filter(|it| {
             it.tagged.reference.as_ref() == Some(reference) && it.in_transit() > 0 && had_left(it.id)
         });
         self.transfers.find(named.next().filter(|_| named.next().is_none())?.id)
@@ -209,7 +209,7 @@ impl Inventory {
             let returned = OrderReturn { request: &request, sent_hash: None };
             self.take_back(step, report.by(), ix, returned, (&request.lines, &[]))?;
             if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
-                self.note_part(ix, self.clock.last_seq, time.min(self.clock.utc().0));
+                self.record_part_time(ix, self.clock.last_seq, time.min(self.clock.utc().0));
             }
         }
         Ok(covering(units, Conflict::OverReturn))

@@ -19,7 +19,7 @@ impl Inventory {
         if !self.recent.has_pending() && self.recent.weight(Class::Prepaid) == 0 {
             return;
         }
-        self.date_missed_goods(step, first);
+        self.redate_for_counts(step, first);
         if self.recent.has_pending() {
             for document in changed_documents(step, first) {
                 self.settle_tracked(step, document);

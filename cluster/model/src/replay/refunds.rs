@@ -35,7 +35,7 @@ impl Inventory {
         for (_, ix) in Vec::from_iter(self.orders.refund_due_after(0)) {
             let accounts = self.orders.get(ix).accounts();
             if accounts.len() > 1 && accounts.iter().any(|account| account.has_unpriced) {
-                self.notify_of_cap(step, ix);
+                self.notify_refund_capped(step, ix);
             }
             for payment in self.orders.get(ix).progress().charged_back.clone() {
                 self.withdraw_refunds(step, by, ix, &payment);

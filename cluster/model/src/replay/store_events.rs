@@ -30,7 +30,7 @@ impl Inventory {
             || event.pairing_order().is_some()
             || self.recent.events().get(id).is_some()
         {
-            self.track_event(step, id, event.first_booked_until(self.clock.last_seq));
+            self.track_event(step, id, event.with_first_booking(self.clock.last_seq));
             self.prefer_first_return(step, id);
         }
         Ok(conflict)
@@ -70,7 +70,7 @@ impl Inventory {
             cover => cover?,
         };
         let covered = cover.units.iter().chain(std::iter::repeat(&0));
-        let rest = self.without_kits(
+        let rest = self.resolve_kits_and_aliases(
             merged.iter().zip(covered).filter_map(|(it, units)| part_of(it.line, it.qty - units)).collect(),
         )?;
         let waste = matches!(report.what, EventKind::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();

@@ -58,8 +58,10 @@ impl Inventory {
         reference: Option<&Reference>,
         fits: impl Fn(OrderSlot) -> bool,
     ) -> Option<OrderId> {
-        let found =
-            self.orders_to_ring_up(store, reference).into_iter().filter_map(|id| self.orders.find(id));
+        let found = self
+            .orders_for_till_reference(store, reference)
+            .into_iter()
+            .filter_map(|id| self.orders.find(id));
         let orders = found.filter(|&ix| fits(ix)).map(|ix| self.orders.get(ix));
         orders.min_by_key(|order| (order.created_at(), order.id)).map(|order| order.id)
     }

@@ -9,7 +9,7 @@ use crate::{Conflict, EventId, Inventory, Irreversible, Reason, ReasonCode, Refu
 
 impl Inventory {
     /// Reverses the event `voided` permanently: this void cannot be voided. Returns a conflict if the event's units have been returned.
-    pub(crate) fn void_for_good(
+    pub(crate) fn void_permanently(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

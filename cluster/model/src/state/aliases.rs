@@ -81,11 +81,11 @@ impl Inventory {
     pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
         let own = self.latest_count(ix);
         let store = self.stores.text(self.rows.get(ix).store);
-        self.added_after(store, named, own).map_or(own, |merge| merge.latest_count)
+        self.balance_merge_after(store, named, own).map_or(own, |merge| merge.latest_count)
     }
 
     /// The first merge after `count` that added the item's balance to another row. Without a `count`, the first such merge.
-    pub(crate) fn added_after<'a>(
+    pub(crate) fn balance_merge_after<'a>(
         &'a self,
         store: &'a StoreId,
         item: &'a ItemId,

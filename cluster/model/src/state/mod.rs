@@ -69,7 +69,7 @@ use crate::tables::transfers::Transfers;
 use crate::tables::undo::UndoLog;
 use crate::tables::{Hold, Row, RowSlot, Transfer, rows};
 use crate::version::Rules;
-use crate::{ClusterTime, Config, GroupId, ItemId, Seq, StoreId};
+use crate::{ClusterTime, Config, GroupId, ItemId, StoreId};
 
 /// The replicated state, which is the same on every member that has applied the same entries.
 #[derive(Default)]
@@ -105,22 +105,6 @@ pub struct Inventory {
     pub(crate) archive: ArchiveTail,
     pub(crate) sums: Sums,
     pub(crate) undo: UndoLog,
-}
-
-impl Default for Clock {
-    /// The clock before the first entry.
-    fn default() -> Self {
-        Self {
-            now: ClusterTime(0),
-            utc_offset_ms: None,
-            last_seq: Seq(0),
-            ledger_start: Seq(1),
-            model_version: 1,
-            last_number: 0,
-            version_10_after: Seq(0),
-            dropped_notices: None,
-        }
-    }
 }
 
 impl Inventory {

@@ -48,7 +48,7 @@ impl Inventory {
     /// The number of owners with units that count against an item's launch.
     #[must_use]
     pub fn launch_owners(&self, item: &ItemId) -> u64 {
-        self.launch(item).map_or(0, |launch| self.recent.launch_totals.all_owner_count(launch))
+        self.launch(item).map_or(0, |launch| self.recent.launch_totals.owner_count_with_merged(launch))
     }
 
     /// The number of owners at which a launch refuses new ones.

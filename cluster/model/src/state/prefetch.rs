@@ -45,7 +45,7 @@ impl Inventory {
                 Command::Reserve { hold, lines, .. } => {
                     slots.hold = self.holds.glance(*hold);
                     if let ([line], None) = (&lines[..], slots.hold) {
-                        slots.row = self.glance_row(line);
+                        slots.row = self.probable_row_slot(line);
                     }
                 }
                 Command::Confirm { hold, .. } | Command::Release { hold, .. } => {
@@ -81,7 +81,7 @@ impl Inventory {
 
     /// The probable slot of a line's row. After a hash collision it is another row's slot.
     #[inline]
-    pub(crate) fn glance_row(&self, line: &Line) -> Option<RowSlot> {
+    pub(crate) fn probable_row_slot(&self, line: &Line) -> Option<RowSlot> {
         let store = self.stores.glance(line.store.as_str())?;
         self.rows.glance(spread(store, hash_of(line.item.as_str())))
     }
@@ -132,6 +132,9 @@ mod tests {
         let unknown = Err(Refusal::UnknownHold { hold: other_hold });
         assert_eq!(results([confirm(other_hold), confirm(hold)]), [unknown, Ok(())]);
         assert!(inventory.holds.glance(other_hold).is_some());
-        assert_eq!(inventory.glance_row(&line(&other_item)), inventory.glance_row(&line(&item)));
+        assert_eq!(
+            inventory.probable_row_slot(&line(&other_item)),
+            inventory.probable_row_slot(&line(&item))
+        );
     }
 }

@@ -26,6 +26,22 @@ pub struct Clock {
     pub dropped_notices: Option<(u64, UtcMillis)>,
 }
 
+impl Default for Clock {
+    /// The clock before the first entry.
+    fn default() -> Self {
+        Self {
+            now: ClusterTime(0),
+            utc_offset_ms: None,
+            last_seq: Seq(0),
+            ledger_start: Seq(1),
+            model_version: 1,
+            last_number: 0,
+            version_10_after: Seq(0),
+            dropped_notices: None,
+        }
+    }
+}
+
 impl Clock {
     /// The current UTC time, and its offset from cluster time in milliseconds.
     pub fn utc(&self) -> (UtcMillis, i64) {

@@ -336,7 +336,11 @@ impl Transfers {
     }
 
     /// Like `arriving_at`, for the transfers whose reference has the same hash as `reference`.
-    pub fn arriving_with(&self, row: RowSlot, reference: &Reference) -> impl Iterator<Item = &Transfer> {
+    pub fn arriving_with_reference(
+        &self,
+        row: RowSlot,
+        reference: &Reference,
+    ) -> impl Iterator<Item = &Transfer> {
         let hash = hash_of(Some(reference));
         let keys = (hash, TransferSlot::default())..=(hash, TransferSlot::MAX);
         let matching = self.arrivals(row).map(|arrivals| arrivals.slots.range(keys));

@@ -1,6 +1,6 @@
 //! A short history and its audits, for both the unit tests and the integration tests. Each imports the crate as `model`.
 
-use crate::{
+use super::model::{
     ClusterTime, Command, CompactReplay, Entry, FULFILLMENT_VERSION, Frozen, HoldId, Inventory, ItemId, Key,
     Line, OrderAction, OrderId, PaymentId, PaymentOutcome, Quantity, Reason, Record, Replay, Request, Seq,
     StoreId, TransferId, Violation,

@@ -52,7 +52,7 @@ impl Inventory {
                 && !(movement.kind == MovementKind::Confirmed
                     && crate::planted::is(crate::planted::Bug::LateFulfillmentSubtractedAfterCount));
             let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
-            self.note_change(ix.slot(), seq, time, delta);
+            self.add_change_to_timeline(ix.slot(), seq, time, delta);
             if is_counted {
                 let (actor, reference) = (actor.as_ref(), reference.as_ref());
                 let by = Attribution { actor, reference, ..Attribution::default() };
@@ -61,7 +61,7 @@ impl Inventory {
         }
     }
 
-    /// Builds the cause of a dated movement of row `ix`. It includes the row's newest stated time, so call it before [`Self::note_change`].
+    /// Builds the cause of a dated movement of row `ix`. It includes the row's newest stated time, so call it before [`Self::add_change_to_timeline`].
     pub(crate) fn fact_cause(
         &self,
         ix: RowSlot,
@@ -78,7 +78,7 @@ impl Inventory {
     }
 
     /// Adds movement `seq`, which changed on hand by `delta` at `time`, to the row's timeline, from which a late count is placed.
-    pub(crate) fn note_change(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
+    pub(crate) fn add_change_to_timeline(&mut self, ix: RowSlot, seq: Seq, time: UtcMillis, delta: i64) {
         debug_assert!(delta != 0, "the timeline has only changes of goods");
         debug_assert!(seq.0 <= self.rows.get(ix).last_seq, "a movement is booked before it is dated");
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
@@ -88,7 +88,7 @@ impl Inventory {
 
     /// Books a correction of `-delta` for the row's latest movement, which occurred at `time` and which the latest count already includes.
     /// It is too late to refuse, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is skipped until the next count.
-    pub(crate) fn cancel_counted(
+    pub(crate) fn cancel_already_counted(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -99,7 +99,7 @@ impl Inventory {
         self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix.slot()).last_seq)), delta, time);
     }
 
-    /// Like [`Self::cancel_counted`], for movement `seq`, which need not be the row's latest.
+    /// Like [`Self::cancel_already_counted`], for movement `seq`, which need not be the row's latest.
     fn cancel_counted_movement(
         &mut self,
         step: &mut Step,

@@ -72,12 +72,12 @@ impl Inventory {
     /// The row slots of several lines, or `None` if any row is missing. It prefetches the rows so that their cache misses overlap.
     pub(crate) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<RowSlot>> {
         let rows: Vec<RowSlot> =
-            lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;
+            lines.iter().map(|merged| self.probable_row_slot(merged.line)).collect::<Option<_>>()?;
         self.prefetch_rows(rows.iter().copied());
         if lines.iter().zip(&rows).all(|(merged, &row)| self.is_row_of(row, merged.line)) {
             return Some(rows);
         }
-        // `glance_row` compares only hashes, and a collision has returned another row.
+        // `probable_row_slot` compares only hashes, and a collision has returned another row.
         lines.iter().map(|merged| self.find_row(&merged.line.store, &merged.line.item)).collect()
     }
 

@@ -47,7 +47,12 @@ impl Inventory {
 
     /// The row in a slot that a hold or a transfer refers to. A removed row is created again, so that units can return to it.
     #[inline]
-    pub(crate) fn kept_row(&mut self, step: &mut Step, by: Attribution<'_>, slot: RowSlot) -> LiveRow {
+    pub(crate) fn revive_row_if_removed(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        slot: RowSlot,
+    ) -> LiveRow {
         match self.live_row(slot) {
             Some(row) => row,
             None if !self.rules().removed_rows_return => LiveRow::stranded(slot),

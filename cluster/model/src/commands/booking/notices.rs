@@ -23,7 +23,7 @@ pub fn notice_cause(code: &'static str) -> LetterCause {
     LetterCause::new(LetterKind::Notice, CauseCode::from_static(code))
 }
 
-pub fn cause_about(code: &'static str, item: &ItemId) -> LetterCause {
+pub fn item_notice_cause(code: &'static str, item: &ItemId) -> LetterCause {
     LetterCause { item: Some(item.clone()), ..notice_cause(code) }
 }
 

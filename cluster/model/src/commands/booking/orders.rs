@@ -126,7 +126,7 @@ impl Inventory {
     pub(crate) fn raise_version(&mut self, ix: OrderSlot) {
         if self.rules().order_versions {
             self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
-            self.orders.count_change(ix);
+            self.orders.increment_version(ix);
         }
     }
 

@@ -36,7 +36,7 @@ pub struct Step {
     pub(crate) notices: Vec<Notice>,
     /// The rows that the current command has created, while any item is under a stop-sale.
     pub(crate) new_rows: Vec<RowSlot>,
-    /// The current command's input for [`Inventory::review_arrivals`].
+    /// The current command's input for [`Inventory::update_receipt_notices`].
     pub(crate) arrival_changes: Vec<(RowSlot, ArrivalChange)>,
 }
 
@@ -141,7 +141,7 @@ impl Step {
     }
 
     /// Records the member of `staff` on the movements of `actor` from position `first` on, except for expiries and agreement entries.
-    pub(crate) fn name_staff(&mut self, first: usize, actor: Option<&Actor>, staff: &Description) {
+    pub(crate) fn record_staff(&mut self, first: usize, actor: Option<&Actor>, staff: &Description) {
         for record in &mut self.records[first..] {
             if let Record::Movement(movement) = record
                 && movement.actor.as_ref() == actor

@@ -30,10 +30,10 @@ impl<'a> Handler<'a> for EndLaunch<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
-        let mut entry = state.entry_to_mark(self.item)?;
+        let mut entry = state.entry_for_restriction(self.item)?;
         if let Some(launch) = entry.tagged.launch.take() {
             state.set_catalog_entry(&entry, false);
-            launch.ids().for_each(|id| state.end_counters(id));
+            launch.ids().for_each(|id| state.queue_launch_cleanup(id));
         }
         Ok(Success::applied(OutcomeRef::Ticked))
     }
@@ -41,7 +41,7 @@ impl<'a> Handler<'a> for EndLaunch<'a> {
 
 impl Inventory {
     /// Queues the per-owner counters of an ended launch for deletion by [`Self::sweep_launches`]. There may be too many for one entry.
-    pub(crate) fn end_counters(&mut self, launch: u64) {
+    pub(crate) fn queue_launch_cleanup(&mut self, launch: u64) {
         if self.recent.launch_totals.baskets(launch).next().is_some() {
             let ended = [self.recent.ended_launches().list(()), &[launch]].concat();
             self.recent_mut().ended_launches().set((), ended);
@@ -59,7 +59,7 @@ impl Inventory {
         for &id in &ids {
             let mut basket = self.recent.launch_baskets().get(id).cloned().unwrap_or_default();
             basket.units.retain(|units| units.launch != launch);
-            self.store_basket(id, basket);
+            self.store_launch_basket(id, basket);
         }
         if ids.len() < SWEPT_BASKETS_PER_ENTRY {
             match self.recent.ended_launches().list(())[1..].to_vec() {

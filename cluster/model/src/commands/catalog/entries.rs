@@ -25,7 +25,7 @@ impl Inventory {
 
     /// A copy of the entry on which to set a stop-sale or a launch for `named`, after any merges. An item with neither an entry nor rows is
     /// refused, because a mistyped id would look like a success and leave the goods on sale.
-    pub(super) fn entry_to_mark(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
+    pub(super) fn entry_for_restriction(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
         let item = self.final_id(named);
         let entry = self.entry_or_blank(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
         if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {

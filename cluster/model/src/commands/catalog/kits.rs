@@ -76,7 +76,7 @@ impl Inventory {
     }
 
     /// Rewrites stored lines for the current catalog: an item that has become a kit yields its components, and a merged one its new id.
-    pub(crate) fn without_kits(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
+    pub(crate) fn resolve_kits_and_aliases(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
         if !self.rules().dated_catalog {
             return Ok(lines);
         }

@@ -29,7 +29,7 @@ impl<'a> Handler<'a> for SetLaunch<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
-        let mut entry = state.entry_to_mark(self.item)?;
+        let mut entry = state.entry_for_restriction(self.item)?;
         let id = state.catalog.revisions.latest() + 1;
         let new = Launch { id, since: state.clock.last_seq, ..Launch::default() };
         let launch = entry.tagged.launch.get_or_insert_with(|| Box::new(new));

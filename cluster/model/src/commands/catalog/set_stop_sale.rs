@@ -42,7 +42,7 @@ impl<'a> Handler<'a> for SetStopSale<'a> {
     }
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
-        let mut entry = state.entry_to_mark(self.item)?;
+        let mut entry = state.entry_for_restriction(self.item)?;
         let item = entry.item.clone();
         let old = entry.tagged.stop_sale.take();
         entry.tagged.stop_sale = self.reason.map(|reason| {
@@ -71,7 +71,7 @@ impl Inventory {
 
     /// Applies stop-sales to the rows that the command has created. It runs last, so that the command's own movements stay contiguous.
     #[inline]
-    pub(crate) fn stop_new_rows(&mut self, step: &mut Step) {
+    pub(crate) fn apply_stop_sales_to_new_rows(&mut self, step: &mut Step) {
         while let Some(slot) = step.new_rows.pop() {
             self.copy_stop_sale(step, Attribution::default(), slot);
         }

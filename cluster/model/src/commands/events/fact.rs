@@ -66,7 +66,8 @@ impl Inventory {
             && receipt == Some(ReceiptKind::Delivery)
             && fact.reference.is_some();
         let may_name_order = receipt != Some(ReceiptKind::Delivery)
-            && (by.order_reference.is_some() || !self.orders_to_ring_up(store, fact.reference).is_empty());
+            && (by.order_reference.is_some()
+                || !self.orders_for_till_reference(store, fact.reference).is_empty());
         let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
         let is_fast_path = is_plain && !may_match && !may_name_order;
@@ -76,9 +77,9 @@ impl Inventory {
         }
         let report = self.report_of_fact(by, fact, false)?;
         if report.goods.is_empty() {
-            return Ok(self.success_on(name));
+            return Ok(self.row_response(name));
         }
-        let lines = self.without_kits(report.lines())?;
+        let lines = self.resolve_kits_and_aliases(report.lines())?;
         let mut missing = Vec::new();
         let merged = merge_lines(&lines)?;
         let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
@@ -116,6 +117,6 @@ impl Inventory {
         if lines.len() > 1 && ends_with_own_record && self.clock.last_seq > before {
             self.tag_last(step, |tagged| tagged.ends_kit = true);
         }
-        Ok(Success { last, ..self.success_on(name) })
+        Ok(Success { last, ..self.row_response(name) })
     }
 }

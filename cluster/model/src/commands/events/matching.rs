@@ -25,11 +25,11 @@ impl Inventory {
             return self.settle_tracked_after(step, first);
         }
         if self.recent.weight(Class::Prepaid) > 0 {
-            self.date_missed_goods(step, first);
+            self.redate_for_counts(step, first);
         }
         match document {
             _ if sequel == Sequel::Reconciled => {}
-            Subject::Order(ix) => self.review_reports(step, DocumentSlot::Order(ix)),
+            Subject::Order(ix) => self.reconcile_file(step, DocumentSlot::Order(ix)),
             Subject::Transfer(ix) if self.transfers.get(ix).is_request() => {}
             Subject::Transfer(ix) => self.review_deliveries(step, ix),
             _ if self.recent.has_pending() || sequel == Sequel::SettleChanged => {
@@ -47,7 +47,7 @@ impl Inventory {
             return self.settle_tracked_after_void(step, document);
         }
         if let Some(slot) = self.find_document(document) {
-            return self.review_reports(step, slot);
+            return self.reconcile_file(step, slot);
         }
         let waiting = self.recent.events_under(IndexKey::document(document));
         let rank = |(id, event): (u128, &TrackedEvent)| {

@@ -152,7 +152,7 @@ impl Inventory {
             report.goods.extend(self.tracked_goods(&event.store, goods, event.document().is_some()));
         }
         if let StoreEventKind::TakeBack { order, .. } = &event.kind {
-            let found = self.order_taken_back(&report, order);
+            let found = self.find_return_order(&report, order);
             report.what = EventKind::Return(found);
             // Without an order there is nothing to pair with, and `Sender::Staff` makes the return an `UnknownOrder` conflict.
             report.reporter = found.and(by.reporter).map_or(Sender::Staff, Sender::Stated);

@@ -161,7 +161,7 @@ impl Inventory {
 
     /// Refuses unknown items, and goods that would take a total of their row beyond the limit.
     pub(super) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
-        let lines = self.without_kits(report.lines())?;
+        let lines = self.resolve_kits_and_aliases(report.lines())?;
         let merged = merge_lines(&lines)?;
         self.check_items_are_known(&merged)?;
         merged.iter().try_for_each(|MergedLine { line, qty }| {

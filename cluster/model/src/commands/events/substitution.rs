@@ -45,7 +45,7 @@ impl Inventory {
             let room = MAX_LATE_SUBSTITUTES.saturating_sub(known.len());
             let new = Vec::from_iter(pairs.filter(|pair| !known.contains(pair)).take(room));
             self.change_order_tags(ix, |tags| tags.rare.late_substitutes.extend(new));
-            self.review_reports(step, DocumentSlot::Order(ix));
+            self.reconcile_file(step, DocumentSlot::Order(ix));
         }
         result
     }
@@ -112,7 +112,7 @@ impl Inventory {
         let moves_up_to = |qty: u64| {
             let mut needed = Units::default();
             needed.add(row, open.saturating_add(qty));
-            let moves = self.moves_back(ix, &needed);
+            let moves = self.plan_reclaim(ix, &needed);
             (moves.iter().map(|(units, _)| units.qty.get()).sum::<u64>(), moves)
         };
         let (all, moves) = moves_up_to(u64::MAX);
@@ -136,7 +136,7 @@ impl Inventory {
         self.check_awaits_fulfillment(ix).ok()?;
         let known = self.orders.get(ix);
         let before = self.open_rows(ix);
-        self.check_changeable(ix, Conditions::default(), known.progress().edited_lines()).ok()?;
+        self.check_lines_changeable(ix, Conditions::default(), known.progress().edited_lines()).ok()?;
         let row = self.row_slot(&replaced.store, &replaced.item)?;
         let rest = before.get(&row)?.checked_sub(replaced.qty.get())?;
         // A weight stands for the whole line. If that has grown, somebody else has weighed or changed it.

@@ -43,7 +43,7 @@ impl Inventory {
         voided: &EventId,
     ) -> Result<Option<Conflict>, Refusal> {
         if !self.rules().pending_matches {
-            return self.void_for_good(step, by, void, voided);
+            return self.void_permanently(step, by, void, voided);
         }
         let void_id = event_id(&void.store, &void.event.id);
         let id = event_id(&void.store, voided);
@@ -181,7 +181,7 @@ impl Inventory {
             Some(Report::new(&void.store, None, by, EventKind::Sale(None)))
         };
         Ok(TrackedEvent { report, booked, ..TrackedEvent::default() }
-            .first_booked_until(last.unwrap_or_default()))
+            .with_first_booking(last.unwrap_or_default()))
     }
 
     /// Reverses an event that has got its first standing void. A count is withdrawn with the correction that the leader has computed.
@@ -282,7 +282,7 @@ impl Inventory {
             let booked = self.originals_in(step, first, last);
             let report = Report::of_originals(event, actor, &booked);
             let tracked = TrackedEvent { report, booked, ..TrackedEvent::default() };
-            self.track_event(step, id, tracked.first_booked_until(last));
+            self.track_event(step, id, tracked.with_first_booking(last));
         }
     }
 }

@@ -3,8 +3,8 @@
 //! A cart or an order is a *basket*. Its record says how many of its units count against each launch, and an owner's total is the sum of
 //! those records. A record is keyed by the ledger record that created the basket, so it outlasts a new hold and the archive.
 //!
-//! A command that adds units gets a [`LaunchPlan`] before it changes anything, and passes it to [`Inventory::count_units`] afterwards.
-//! One that frees units calls [`Inventory::return_allowance`]. Counted units go first: a cart that had 5 units before the launch and
+//! A command that adds units gets a [`LaunchPlan`] before it changes anything, and passes it to [`Inventory::update_launch_allowance`] afterwards.
+//! One that frees units calls [`Inventory::free_launch_allowance`]. Counted units go first: a cart that had 5 units before the launch and
 //! added 2 has its whole allowance back at 5.
 //!
 //! Units that are older than the launch, or forced, are *exempt*, even from the check of a late payment. A hold that is older than the
@@ -371,8 +371,8 @@ impl Inventory {
 
     /// Stores `plan` as the launch record of hold `ix`. Without a plan, only frees allowance for units that the hold no longer has.
     #[inline]
-    pub(crate) fn count_units(&mut self, ix: HoldSlot, plan: Option<LaunchPlan>) {
-        let Some(plan) = plan else { return self.return_allowance(ix) };
+    pub(crate) fn update_launch_allowance(&mut self, ix: HoldSlot, plan: Option<LaunchPlan>) {
+        let Some(plan) = plan else { return self.free_launch_allowance(ix) };
         if let Some(old) = plan.old.filter(|&old| old != self.basket_id(ix)) {
             self.recent_mut().launch_baskets().remove(old);
         }
@@ -381,7 +381,7 @@ impl Inventory {
 
     /// Frees the owner's allowance for the units that hold `ix` no longer reserves and has not sold.
     #[inline]
-    pub(crate) fn return_allowance(&mut self, ix: HoldSlot) {
+    pub(crate) fn free_launch_allowance(&mut self, ix: HoldSlot) {
         if !self.recent.launch_totals.is_empty()
             && self.recent.launch_baskets().get(self.basket_id(ix)).is_some()
         {
@@ -399,7 +399,7 @@ impl Inventory {
         units.sort_unstable_by_key(|units| units.launch);
         let hold = self.holds.get(ix);
         let basket = LaunchBasket { hold: Some(hold.id), owner: hold.owner.clone(), units };
-        self.store_basket(self.basket_id(ix), basket);
+        self.store_launch_basket(self.basket_id(ix), basket);
     }
 
     /// Decides whether to keep `units`, which has no counted units, and caps its exempt units at those that the hold has not released. It
@@ -416,7 +416,7 @@ impl Inventory {
     }
 
     /// Writes a basket's launch record if it has changed, or removes it if it has no units.
-    pub(crate) fn store_basket(&mut self, id: u128, basket: LaunchBasket) {
+    pub(crate) fn store_launch_basket(&mut self, id: u128, basket: LaunchBasket) {
         match self.recent.launch_baskets().get(id) {
             Some(known) if *known == basket => {}
             Some(_) if basket.units.is_empty() => self.recent_mut().launch_baskets().remove(id),

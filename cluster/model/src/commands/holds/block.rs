@@ -146,7 +146,7 @@ impl Inventory {
         (row, qty): (RowSlot, u64),
     ) {
         let cause = Cause::Hold { hold: id, expires_at: None, order: None };
-        let row = self.kept_row(step, by, row);
+        let row = self.revive_row_if_removed(step, by, row);
         self.book(step, by, row, (MovementKind::Blocked, signed(qty), cause));
     }
 }

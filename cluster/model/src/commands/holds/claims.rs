@@ -337,7 +337,7 @@ impl Inventory {
             self.remember_preorder(hold, claim.row, qty, claim.preordered);
         }
         let preordered = self.capped_preorders(claim.row, claim.preordered, signed(qty));
-        let row = self.kept_row(step, by, claim.row);
+        let row = self.revive_row_if_removed(step, by, claim.row);
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
             extra.preordered = preordered;
         });

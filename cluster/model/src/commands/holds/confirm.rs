@@ -61,7 +61,7 @@ impl<'a> Handler<'a> for Confirm<'a> {
                 let have_left = taking.timing.is_fact() && !cx.by.within_launches;
                 let launches = state.plan_reacquisition(step, ix, lines, have_left)?;
                 let success = state.reacquire(step, cx.by, ix, lines, taking.timing)?;
-                state.count_units(ix, launches);
+                state.update_launch_allowance(ix, launches);
                 Ok(success)
             }
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: hold.id }),

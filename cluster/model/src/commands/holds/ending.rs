@@ -134,7 +134,7 @@ impl Inventory {
         });
         // A replacement carries its launch allowance and its kits over to the new hold.
         if ended_by != EndedBy::Replacement {
-            self.return_allowance(ix);
+            self.free_launch_allowance(ix);
             self.lower_loose_sets(ix, &kits);
         }
         Ok(Success::applied(ix))
@@ -215,7 +215,7 @@ impl Inventory {
         }
         let cause = self.cause_of_hold(ix);
         for part in &parts {
-            let row = self.kept_row(step, by, part.row);
+            let row = self.revive_row_if_removed(step, by, part.row);
             self.book(step, by, row, (MovementKind::Reserved, signed(part.qty), cause.clone()));
         }
         Ok(parts)
@@ -230,7 +230,7 @@ impl Inventory {
         cause: Cause,
         held_as: HoldKind,
     ) {
-        let row = self.kept_row(step, by, part.row);
+        let row = self.revive_row_if_removed(step, by, part.row);
         self.book_with(step, by, row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
             extra.unreserve(held_as, part.qty);
         });

@@ -62,7 +62,7 @@ impl Inventory {
             self.unreserve(step, Attribution::default(), row, qty, expiry);
         }
         if order.is_some() {
-            self.end_sold_units(ix, true);
+            self.clear_confirmed_units(ix, true);
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
@@ -71,7 +71,7 @@ impl Inventory {
             hold.ended_at = now;
             hold.last_seq = last_seq;
         });
-        self.return_allowance(ix);
+        self.free_launch_allowance(ix);
         if let Some(order) = order {
             self.expire_order(step, order);
         }
@@ -87,7 +87,7 @@ impl Inventory {
         (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {
         let preordered = self.preordered_without(row, qty, &cause);
-        let row = self.kept_row(step, by, row);
+        let row = self.revive_row_if_removed(step, by, row);
         self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| {
             extra.unreserve(held_as, qty);
             extra.preordered = extra.preordered.min(preordered);
@@ -127,7 +127,7 @@ impl Inventory {
     }
 
     /// Turns the confirmed units of an unpaid order's hold into expired or released ones as that hold ends, because nothing was paid for.
-    pub(crate) fn end_sold_units(&mut self, hold: HoldSlot, is_expiry: bool) {
+    pub(crate) fn clear_confirmed_units(&mut self, hold: HoldSlot, is_expiry: bool) {
         if self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0) {
             return;
         }

@@ -104,7 +104,7 @@ impl Inventory {
         } else {
             // A cancelled transfer books its goods in the source store, and readers of this row must learn of the change too.
             let booking = (MovementKind::Expected, 0, Cause::Transfer { transfer });
-            let row = self.kept_row(step, Attribution::default(), row);
+            let row = self.revive_row_if_removed(step, Attribution::default(), row);
             self.book_with(step, Attribution::default(), row, booking, |_, old| *old = extra);
         }
     }

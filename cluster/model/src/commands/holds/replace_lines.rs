@@ -53,9 +53,9 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
             }
             let is_recounted = launches.as_ref().is_some_and(|plan| plan.changes_count);
             if is_recounted {
-                state.count_units(ix, launches);
+                state.update_launch_allowance(ix, launches);
             }
-            if state.force_in_place(ix, terms) || is_recounted || has_other_kits {
+            if state.mark_forced_if_requested(ix, terms) || is_recounted || has_other_kits {
                 return Ok(Success::applied(ix));
             }
             return Ok(Success::unchanged(ix, Seq(state.holds.get(ix).last_seq)));
@@ -74,7 +74,7 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
             hold.terms.accepts_incoming = claims.iter().any(|claim| claim.accepts_incoming);
         });
         state.replace_cart_kits(ix, lines);
-        state.count_units(ix, launches);
+        state.update_launch_allowance(ix, launches);
         debug_assert!(state.reserves_exactly(ix, &merged), "a cart reserves its new lines and no others");
         Ok(Success::applied(ix))
     }

@@ -51,7 +51,7 @@ impl<'a> Handler<'a> for Reserve<'a> {
             state.keep_cart_loose_sets(ix, basket.items());
         }
         if launches.is_some() {
-            state.count_units(ix, launches);
+            state.update_launch_allowance(ix, launches);
         }
         Ok(Success::applied(ix))
     }

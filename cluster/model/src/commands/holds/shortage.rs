@@ -130,7 +130,7 @@ impl Inventory {
     }
 
     /// Marks a reservation as forced if a replacement with unchanged quantities forces one of its lines. Returns whether it changed.
-    pub(crate) fn force_in_place(&mut self, ix: HoldSlot, terms: &Terms<'_>) -> bool {
+    pub(crate) fn mark_forced_if_requested(&mut self, ix: HoldSlot, terms: &Terms<'_>) -> bool {
         let (hold, forced) = (self.holds.get(ix), self.forced_rows(terms));
         let is_change = !hold.is_forced
             && hold.kind == HoldKind::Reservation

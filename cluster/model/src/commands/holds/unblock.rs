@@ -90,7 +90,7 @@ impl Inventory {
         let block_reason = self.block_reason(self.holds.get(ix)).cloned();
         let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
         for part in &parts {
-            let row = self.kept_row(step, by, part.row);
+            let row = self.revive_row_if_removed(step, by, part.row);
             self.book(step, by, row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
         }
         self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {

@@ -70,7 +70,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
         let is_kept =
             |id| target.tagged.launch.as_ref().is_some_and(|launch| launch.ids().any(|kept| kept == id));
         if let Some(launch) = state.catalog.launches().get(&alias.item).filter(|launch| !is_kept(launch.id)) {
-            state.end_counters(launch.id);
+            state.queue_launch_cleanup(launch.id);
         }
         for entry in [alias, target] {
             state.set_catalog_entry(&entry, false);

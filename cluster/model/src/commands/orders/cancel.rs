@@ -86,7 +86,7 @@ impl<'a> Handler<'a> for Cancel<'a> {
         let ix = cx.order(self.order)?;
         let by = cx.by.with_note(self.reason, None);
         if !state.rules().held_refunds {
-            return state.cancel_before_holds(step, by, ix, *self, self.conditions);
+            return state.cancel_before_held_refunds(step, by, ix, *self, self.conditions);
         }
         let plan = state.plan_cancellation(ix, *self, self.conditions, |order, units| {
             state.plan_refunded(order, *self, units)

@@ -185,7 +185,7 @@ impl Inventory {
             });
             OrderEventKind::CancelledAfterExpiry
         } else {
-            self.end_sold_units(self.hold_of(ix), false);
+            self.clear_confirmed_units(self.hold_of(ix), false);
             self.release_cancelled(step, by, ix, None);
             OrderEventKind::Cancelled
         };

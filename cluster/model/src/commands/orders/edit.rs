@@ -59,7 +59,7 @@ impl<'a> Handler<'a> for EditOrder<'a> {
         let order = state.orders.get(ix);
         let old_hold = state.hold_of(ix);
         let content = state.content(self);
-        state.check_changeable(ix, conditions, order.progress().edited_lines())?;
+        state.check_lines_changeable(ix, conditions, order.progress().edited_lines())?;
         state.check_edit_is_current(ix, conditions)?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) if state.rules().payment_accounts => share_amount(order, amount, None)?,
@@ -72,7 +72,7 @@ impl<'a> Handler<'a> for EditOrder<'a> {
         let launches = state.plan_launches(step, replaced, (&[], &request.lines), terms, Excess::Refuse)?;
         let bound = state.source(terms, &request.lines, Some(old_hold), false)?;
         state.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
-        state.count_units(state.hold_of(ix), launches);
+        state.update_launch_allowance(state.hold_of(ix), launches);
         state.end_rerouting_unless_covering(ix, &request.lines);
         state.record_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
         state.record_edit(step, by, ix, (request.id.clone(), content), &before, refund.clone());

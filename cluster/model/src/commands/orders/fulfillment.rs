@@ -24,7 +24,7 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: None, order: hold.order };
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            let row = self.kept_row(step, by, row);
+            let row = self.revive_row_if_removed(step, by, row);
             self.book(step, by, row, (MovementKind::Committed, signed(qty), cause.clone()));
         }
         let last_seq = self.clock.last_seq.0;

@@ -53,7 +53,7 @@ impl Inventory {
     }
 
     /// Refuses to change an order's lines if it has ended, if `conditions` fail, or if its `recorded` changes have reached the limit.
-    pub(crate) fn check_changeable(
+    pub(crate) fn check_lines_changeable(
         &self,
         ix: OrderSlot,
         conditions: Conditions,
@@ -113,7 +113,7 @@ impl Inventory {
             || (self.rules().replacements_recorded && self.has_content(old_hold.content, request));
         if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
             let seq = Seq(old_hold.made_seq.max(order.made_seq - 1)).next();
-            self.force_in_place(old, terms);
+            self.mark_forced_if_requested(old, terms);
             return Ok(Success::unchanged(ix, seq));
         }
         let (owner, deadline) = (old_hold.owner.clone(), NewDeadline::of(old_hold));
@@ -142,7 +142,7 @@ impl Inventory {
             };
             self.change_hold(old, |hold| hold.lines = hold.reserved_lines().map(open_only).collect());
         }
-        self.end_sold_units(old, false);
+        self.clear_confirmed_units(old, false);
         let before =
             (is_committed && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
         let (reason, first_record) = (Reason::new(LINES_REPLACED).ok(), step.records.len());
@@ -169,7 +169,7 @@ impl Inventory {
                 order.tagged.rare.has_grown = true;
             }
         });
-        self.count_units(new, exemptions);
+        self.update_launch_allowance(new, exemptions);
         self.lower_loose_sets(new, &kits);
         debug_assert!(
             self.reserves_exactly(new, &merged),
@@ -248,7 +248,7 @@ impl Inventory {
     }
 
     /// Refuses with `InsufficientStock` if hold `ix` reserves units on a row that `is_unavailable`. Such rows are reported as empty.
-    pub(super) fn check_rows_of(
+    pub(super) fn check_rows_available(
         &self,
         ix: HoldSlot,
         is_unavailable: impl Fn(RowSlot) -> bool,

@@ -99,7 +99,7 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
         };
         let success = state.add_order(step, Attribution { reference: self.reference, ..cx.by }, self, place);
         if let Some(ix) = launches.as_ref().and_then(|_| state.holds.find(hold.hold)) {
-            state.count_units(ix, launches);
+            state.update_launch_allowance(ix, launches);
         }
         Ok(success)
     }
@@ -204,7 +204,7 @@ impl Inventory {
         let rows = self.holds.get(ix).reserved_lines();
         self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
         let stopped = self.stopped_rows(self.holds.get(ix));
-        self.check_rows_of(ix, |row| self.is_off_sale(row) || stopped.contains_key(&row))?;
+        self.check_rows_available(ix, |row| self.is_off_sale(row) || stopped.contains_key(&row))?;
         if matches!(terms.order, Some((_, true))) {
             self.check_arrived(ix, None)?;
         }

@@ -67,7 +67,7 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
         let Self { hold, ref basket, conditions, .. } = *self;
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
-        state.check_changeable(ix, conditions, order.replacements().len())?;
+        state.check_lines_changeable(ix, conditions, order.replacements().len())?;
         let request = (hold, &NewLines(order.id, basket));
         let launches = if order.awaits_fulfillment() {
             state.check_totals(ix, basket.items())?;
@@ -79,7 +79,7 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
         let bound = state.bind(basket, Some(state.hold_of(ix)), false)?;
         let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
         let success = state.replace_and_record(step, cx.by, ix, request, lines, &basket.terms)?;
-        state.count_units(state.hold_of(ix), launches);
+        state.update_launch_allowance(state.hold_of(ix), launches);
         // Even if the units are unchanged, the request may name more of them as kits.
         if success.repeats.is_none() || state.rules().recalls_by_unit {
             state.record_kits(ix, basket.items());

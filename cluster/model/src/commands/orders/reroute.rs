@@ -56,7 +56,7 @@ impl<'a> Handler<'a> for Reroute<'a> {
         let order = state.orders.get(ix);
         let Some(lines) = state.rerouted_lines(order, state.holds.get(state.hold_of(ix))) else {
             // Nothing can move. Refuse if units are left in a closed store, because a success would say that the order needs no move.
-            state.check_rows_of(state.hold_of(ix), |row| {
+            state.check_rows_available(state.hold_of(ix), |row| {
                 state.state_of_row(row) == crate::TradingState::Closed
             })?;
             return Ok(Success::unchanged(ix, Seq(0)));

@@ -74,7 +74,7 @@ impl Inventory {
         let units: Vec<(RowSlot, u64)> = arriving.iter().map(on_row).collect();
         for &(row, qty) in &units {
             let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
-            let row = self.kept_row(step, by, row);
+            let row = self.revive_row_if_removed(step, by, row);
             self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
             step.annotate(|detail| detail.returned_from = Some(order));
         }
@@ -103,7 +103,7 @@ impl Inventory {
     /// Maps returned `lines` to the rows that receive them: kits become their components, and `to`, if given, replaces the store.
     pub(crate) fn arriving_lines(&self, lines: &[Line], to: Option<&StoreId>) -> Result<Vec<Line>, Refusal> {
         let arriving = |line: &Line| Line { store: to.unwrap_or(&line.store).clone(), ..line.clone() };
-        self.without_kits(lines.iter().map(arriving).collect())
+        self.resolve_kits_and_aliases(lines.iter().map(arriving).collect())
     }
 
     /// Returns, for each row of order `ix`, the units that have left with the order and have not been returned yet.
@@ -146,7 +146,7 @@ impl Inventory {
         block: (HoldId, u64),
         lines: Vec<Line>,
     ) {
-        let lines = self.current_lines(&self.without_kits(lines).unwrap_or_default());
+        let lines = self.current_lines(&self.resolve_kits_and_aliases(lines).unwrap_or_default());
         let rows =
             lines.iter().filter_map(|line| Some((self.find_row(&line.store, &line.item)?, line.qty.get())));
         let units = Vec::from_iter(rows.filter(|&(row, qty)| self.check_blockable(row, qty).is_ok()));

@@ -10,7 +10,7 @@ use crate::{HoldKind, Inventory, MovementKind, OrderStatus, Reason, Refusal};
 
 impl Inventory {
     /// Makes an unpaid order reserve all of its units except the `sold` ones: a line of 3 reserves 2 if 1 is sold, and 3 if none is.
-    pub(crate) fn free_sold_units(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
+    pub(crate) fn reserve_all_but_sold(&mut self, step: &mut Step, ix: OrderSlot, sold: &Units) {
         if self.orders.get(ix).status != OrderStatus::Placed {
             return;
         }
@@ -38,7 +38,7 @@ impl Inventory {
                 self.unreserve(step, by, line.row, released, release);
             }
             if grows {
-                let row = self.kept_row(step, by, line.row);
+                let row = self.revive_row_if_removed(step, by, line.row);
                 self.book(step, by, row, (MovementKind::Reserved, signed(reserved), cause.clone()));
             }
             line.reserved = reserved;
@@ -68,7 +68,7 @@ impl Inventory {
             for line in self.holds.get(self.hold_of(ix)).lines.iter() {
                 self.check_blockable(line.row, line.confirmed)?;
             }
-            self.free_sold_units(step, ix, &Units::default());
+            self.reserve_all_but_sold(step, ix, &Units::default());
         }
         Ok(())
     }

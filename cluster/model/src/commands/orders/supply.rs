@@ -125,7 +125,7 @@ impl Inventory {
         let hold = self.holds.get(ix);
         let movable = MovableUnits::unpaid(self, hold, handed_over);
         let reserved = hold.reserved_lines().collect();
-        let after = self.moved_lines(rerouting, &movable, (&reserved, wanted), &missing, &overdue);
+        let after = self.move_short_lines(rerouting, &movable, (&reserved, wanted), &missing, &overdue);
         let is_covered = |short: &Shortage| after.get(&short.row).is_none_or(|&qty| qty <= short.covered);
         (shortages.iter().all(is_covered) && self.check_hold_limits(after.len(), None).is_ok())
             .then_some(after)

@@ -77,11 +77,11 @@ impl Inventory {
             event.is_pending = may_match || result.conflict.is_some();
             event = match first_booked {
                 Some(first_booked) => TrackedEvent { first_booked, ..event },
-                None => event.first_booked_until(self.clock.last_seq),
+                None => event.with_first_booking(self.clock.last_seq),
             };
         }
         // A void finds the other deliveries with its reference through this record.
-        let is_shared = self.with_deliveries_beside(Vec::from_iter(report.what.document())).len() > 2;
+        let is_shared = self.with_related_deliveries(Vec::from_iter(report.what.document())).len() > 2;
         if event.is_pending
             || is_split
             || is_shared
@@ -92,7 +92,7 @@ impl Inventory {
             let last = self.clock.last_seq;
             let is_settled = result.conflict.is_none();
             self.track_event(step, id, TrackedEvent { report: Some(report.clone()), is_settled, ..event });
-            self.review_unannounced(step, &report);
+            self.pair_unannounced(step, &report);
             result.last = result.last.or((self.clock.last_seq > last).then_some(last));
         }
         Ok(result)
@@ -149,7 +149,7 @@ impl Inventory {
         let row = self.find_row(store, item)?;
         let reference = receipt.reference.as_ref()?;
         let eligible =
-            self.transfers.with_reference(row, reference).filter(|&ix| self.can_have_brought(ix, &receipt));
+            self.transfers.with_reference(row, reference).filter(|&ix| self.may_own_receipt(ix, &receipt));
         let newest = eligible.max_by_key(|&ix| self.transfers.get(ix).made_seq)?;
         let mut file = self.open_file(DocumentSlot::Transfer(newest));
         if !self.has_room(&file, 1) {

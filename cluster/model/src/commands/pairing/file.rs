@@ -231,7 +231,7 @@ impl Inventory {
     }
 
     /// Reconciles a document's reports after the document has changed, for example by a payment, because it may cover other units.
-    pub(crate) fn review_reports(&mut self, step: &mut Step, document: DocumentSlot) {
+    pub(crate) fn reconcile_file(&mut self, step: &mut Step, document: DocumentSlot) {
         let mut file = self.open_file(document);
         if file.content.if_any().is_some() {
             // A merge has not moved the lines that reserve nothing.

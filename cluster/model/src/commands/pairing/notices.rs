@@ -6,7 +6,7 @@ use serde_json::json;
 use super::file::{DocumentSlot, OpenFile};
 use super::shares::tally::Tally;
 use crate::collections::btree::set_of;
-use crate::commands::booking::notices::{Notice, cause_about, raise};
+use crate::commands::booking::notices::{Notice, item_notice_cause, raise};
 use crate::commands::booking::units::Units;
 use crate::commands::{Step, content_hash};
 use crate::tables::OrderSlot;
@@ -88,7 +88,7 @@ impl Inventory {
         let (kind, id) = name_of(document);
         let body = json!({ format!("{kind}Id"): id, "seq": self.clock.last_seq.0 });
         let text = format!("{kind} {id} {text}");
-        raise(step, letter_of(code, document), store, cause_about(code, item), body, &text);
+        raise(step, letter_of(code, document), store, item_notice_cause(code, item), body, &text);
     }
 
     /// Updates a document's notice if `finding` differs from the previous one, whose hash is in `finding_hash`. Closes the old notice, then
@@ -235,6 +235,6 @@ pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &crate::
     };
     let body = json!({ "eventId": report.event, "orderReference": order });
     let text = "a sale names an order that does not exist. The goods were booked without it";
-    let cause = LetterCause { event: report.event.clone(), ..cause_about("unknown_order", item) };
+    let cause = LetterCause { event: report.event.clone(), ..item_notice_cause("unknown_order", item) };
     raise(step, id, &report.store, cause, body, text);
 }

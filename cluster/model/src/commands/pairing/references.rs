@@ -41,7 +41,7 @@ impl Inventory {
                 EventKind::Sale(self.best_order(&report, receipt, Fit::SameStore, CLOCK_TOLERANCE_MS))
             }
             (EventKind::Return(None), Some(reference), _) => {
-                EventKind::Return(self.order_taken_back(&report, reference))
+                EventKind::Return(self.find_return_order(&report, reference))
             }
             (EventKind::Return(None), None, Some(receipt)) => {
                 EventKind::Return(self.best_order(&report, receipt, Fit::SameItem, CLOCK_TOLERANCE_MS))
@@ -63,7 +63,7 @@ impl Inventory {
     }
 
     /// Finds the order of a return by its `reference`, whichever store the goods left from.
-    pub(crate) fn order_taken_back(&self, report: &Report, reference: &Reference) -> Option<OrderId> {
+    pub(crate) fn find_return_order(&self, report: &Report, reference: &Reference) -> Option<OrderId> {
         if !self.rules().filed_reports {
             return self.order_of_return(report, Some(reference));
         }
@@ -79,7 +79,7 @@ impl Inventory {
         worst_fit: Fit,
         tolerance_ms: i64,
     ) -> Option<OrderId> {
-        let candidates = self.orders_to_ring_up(&report.store, Some(reference));
+        let candidates = self.orders_for_till_reference(&report.store, Some(reference));
         let is_return = matches!(report.what, EventKind::Return(_));
         let ranked = candidates.into_iter().filter_map(|id| {
             let ix = self.orders.find(id)?;

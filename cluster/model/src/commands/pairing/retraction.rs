@@ -62,7 +62,7 @@ impl Inventory {
         let mut files = self.files_with_event(step, id);
         let mut goods = self.reported_goods(event);
         for report in files.iter().flat_map(|file| &file.content.reports).filter(|report| report.id == id) {
-            self.check_unbookable(step, report)?;
+            self.check_can_unbook(step, report)?;
             goods.extend(report.goods.iter().map(|line| (line.item.clone(), line.qty)));
             if !report.first_booked.is_empty() {
                 event.first_booked.clone_from(&report.first_booked);
@@ -83,7 +83,7 @@ impl Inventory {
         let at_ms = event.report.as_ref().and_then(|report| report.occurred_at).map_or(0, |time| time.0);
         self.close_after_retraction(step, files, at_ms);
         if let Some(report) = &event.report {
-            self.review_unannounced(step, report);
+            self.pair_unannounced(step, report);
         }
         Ok(())
     }
@@ -298,7 +298,7 @@ impl Inventory {
             let report = self.recent.events().get(id).and_then(|event| event.report.clone());
             self.drop_movements(step, id, &seqs);
             if let Some(report) = report {
-                self.review_unannounced(step, &report);
+                self.pair_unannounced(step, &report);
             }
         }
     }

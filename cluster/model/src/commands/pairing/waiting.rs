@@ -60,7 +60,7 @@ impl Inventory {
         let mut paired = event.paired.clone();
         match document {
             // The other components of a kit go on waiting for their own deliveries.
-            DocumentSlot::Transfer(ix) if filed.is_by_reference && self.can_have_brought(ix, &filed) => {
+            DocumentSlot::Transfer(ix) if filed.is_by_reference && self.may_own_receipt(ix, &filed) => {
                 let destination = self.row_key(self.transfers.get(ix).to);
                 filed.booked.retain(|it| it.document.is_none() && self.current_row(&it.row) == destination);
                 paired.retain(|(row, _)| self.current_slot(*row) == self.transfers.get(ix).to);

@@ -37,7 +37,9 @@ impl Inventory {
             PaymentState::Accepted if order.progress().deposits.contains(id) => {
                 self.emit_order_event(step, by, ix, OrderEventKind::PartlyPaid, Some(&payment));
             }
-            PaymentState::Accepted if !order.is_undone() => self.mark_paid(step, by, ix, &payment),
+            PaymentState::Accepted if !order.is_cancelled_or_expired() => {
+                self.mark_paid(step, by, ix, &payment)
+            }
             // The authorization was due for a void, or recorded as voided, but was captured after all. The money must be refunded.
             PaymentState::RefundDue if order.is_payable(&whole) => self.reissue_refund(step, by, ix, &whole),
             PaymentState::Refunded if order.refunds().iter().all(|refund| refund.payment != *id) => {
@@ -118,7 +120,7 @@ impl Inventory {
         let order = self.orders.get(ix);
         let currency = order.payment(id).and_then(|known| known.payment.amount).map(Amount::currency);
         if rest > 0
-            && !order.is_undone()
+            && !order.is_cancelled_or_expired()
             && let [oldest, later @ ..] = &unpriced[..]
             && let Some(Ok(nothing)) = currency.map(|currency| Amount::new(0, currency))
         {

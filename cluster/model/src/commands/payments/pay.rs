@@ -2,7 +2,7 @@
 
 use crate::commands::booking::terms::GoodsChecks;
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::refunds::whole_payments::closing_cause;
+use crate::commands::refunds::whole_payments::unpayable_cause;
 use crate::commands::{
     Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Taking, Work, retry_if, retry_or,
 };
@@ -157,7 +157,7 @@ impl Inventory {
             return self.record_deposit(step, by, ix, paying);
         }
         // An immediate order's sale is final, so it waits for the capture. Until then the payment is stored as `Failed`.
-        if is_authorization && !order.is_deferred() && closing_cause(order).is_none() {
+        if is_authorization && !order.is_deferred() && unpayable_cause(order).is_none() {
             let payment = paying.in_state(PaymentState::Failed);
             return self.record_payment(step, by, ix, payment, OrderEventKind::PaymentAuthorized);
         }
@@ -221,7 +221,7 @@ impl Inventory {
             "a deposit counts once"
         );
         let (order, now) = (self.orders.get(ix), self.clock.now);
-        let is_accepted = !order.is_undone();
+        let is_accepted = !order.is_cancelled_or_expired();
         self.change_order(ix, |order| {
             order.progress_mut().deposits.push(paying.payment.clone());
             order.renew_retention(now);
@@ -238,7 +238,7 @@ impl Inventory {
             };
             self.record_payment(step, by, ix, paying.in_state(PaymentState::Accepted), kind);
             if self.rules().payment_accounts && self.orders.get(ix).has_unpriced_cancellation() {
-                self.notify_of_cap(step, ix);
+                self.notify_refund_capped(step, ix);
             }
         } else {
             self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));

@@ -1,7 +1,7 @@
 //! Takes the goods of an order for its final payment, or commits them without one.
 
 use super::pay::Pay;
-use crate::commands::refunds::whole_payments::{closing_cause, may_reacquire};
+use crate::commands::refunds::whole_payments::{may_reacquire, unpayable_cause};
 use crate::commands::{Attribution, Step, Timing};
 use crate::tables::OrderSlot;
 use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
@@ -16,7 +16,7 @@ impl Inventory {
         paying: &Pay<'_>,
     ) -> Result<(), RefundCause> {
         let order = self.orders.get(ix);
-        closing_cause(order).map_or(Ok(()), Err)?;
+        unpayable_cause(order).map_or(Ok(()), Err)?;
         let taken = match order.status {
             OrderStatus::Expired if !paying.reacquire || !may_reacquire(order) => {
                 return Err(RefundCause::OrderExpired);
@@ -97,7 +97,7 @@ impl Inventory {
         } else {
             self.reacquire(step, by, hold, None, timing)?;
         }
-        self.count_units(self.hold_of(ix), launches);
+        self.update_launch_allowance(self.hold_of(ix), launches);
         self.queue_order(ix, |_| true);
         Ok(())
     }

@@ -101,7 +101,7 @@ impl Inventory {
         self.change_order(ix, |order| {
             // The other final payments become deposits: they count towards the price, and are refunded if the order ends unpaid.
             let finals = order.final_payments().map(|payment| payment.id.clone());
-            let finals = Vec::from_iter(finals.filter(|_| !order.is_undone()));
+            let finals = Vec::from_iter(finals.filter(|_| !order.is_cancelled_or_expired()));
             order.progress_mut().deposits.extend_from_slice(&finals);
             order.tagged.rare.former_finals.extend(finals);
             if order.is_deferred() && !order.is_paid() {
@@ -129,7 +129,7 @@ impl Inventory {
             let preordered = self.extras.get(row).preordered;
             let release = (MovementKind::Released, committed.clone(), HoldKind::Committed);
             self.unreserve(step, by, row, qty, release);
-            let row = self.kept_row(step, by, row);
+            let row = self.revive_row_if_removed(step, by, row);
             let reservation = (MovementKind::Reserved, signed(qty), reserved.clone());
             self.book_with(step, by, row, reservation, |_, extra| extra.preordered = preordered);
         }

@@ -93,9 +93,9 @@ impl Inventory {
             !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(refund.id.clone()))
         };
         let is_unpriced =
-            |refund: &Refund| order.hold_of_refund(refund) == Some(RefundHold::Held(HoldCause::AmountNeeded));
+            |refund: &Refund| order.refund_hold_of(refund) == Some(RefundHold::Held(HoldCause::AmountNeeded));
         if self.rules().refunds_follow_provider && due.iter().any(is_unpriced) {
-            self.notify_of_cap(step, ix);
+            self.notify_refund_capped(step, ix);
         }
         let announced = Vec::from_iter(due.iter().filter(is_announced));
         if is_due && !order.is_suspended(&Owed::Payment(id.clone())) {

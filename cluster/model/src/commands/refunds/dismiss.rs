@@ -48,7 +48,7 @@ impl<'a> Handler<'a> for DismissRefund<'a> {
         }
         // A later cancellation of the order has deducted this refund from its own, so the buyer may still be owed the amount.
         let earlier = requested_refund(order, owed)
-            .filter(|refund| is_due && order.is_undone() && refund.seq.0 < order.status_seq);
+            .filter(|refund| is_due && order.is_cancelled_or_expired() && refund.seq.0 < order.status_seq);
         let freed = earlier
             .map(|refund| (refund.payment.clone(), refund.amount, is_given_back(order, &refund.payment)));
         let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();

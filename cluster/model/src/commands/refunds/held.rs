@@ -59,8 +59,11 @@ impl Inventory {
         let cancellations = order.refunds().iter().filter(is_for_left_goods);
         let edits =
             order.progress().edits.iter().filter(|edit| has_left(&edit.removed)).map(|edit| edit.content);
-        let rests =
-            order.payments.iter().filter(|_| order.is_undone()).map(|known| content_hash(&known.payment.id));
+        let rests = order
+            .payments
+            .iter()
+            .filter(|_| order.is_cancelled_or_expired())
+            .map(|known| content_hash(&known.payment.id));
         let requests = set_of(cancellations.map(|refund| refund.content).chain(edits).chain(rests));
         let may_be_nonzero = |amount: Option<Amount>| amount.is_none_or(|amount| amount.minor_units() > 0);
         let refunds = order.refunds().iter().filter(|refund| requests.contains(&refund.content));
@@ -119,7 +122,7 @@ impl Inventory {
     pub(super) fn replace_unpriced_holds(&mut self, ix: OrderSlot, first: usize) {
         let order = self.orders.get(ix);
         let earlier = order.refunds()[..first].iter();
-        let waiting = earlier.filter(|refund| order.hold_of_refund(refund) == Some(AMOUNT_NEEDED));
+        let waiting = earlier.filter(|refund| order.refund_hold_of(refund) == Some(AMOUNT_NEEDED));
         for owed in Vec::from_iter(waiting.map(|refund| Owed::Refund(refund.id.clone()))) {
             self.set_hold(ix, &owed, Some(RefundHold::Replaced(None)));
         }

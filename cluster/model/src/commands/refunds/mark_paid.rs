@@ -38,7 +38,7 @@ impl<'a> Handler<'a> for MarkRefundPaid<'a> {
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
         let Some(known) = order.refund(self.refund) else { return Ok(None) };
-        if let Some(attempt) = order.attempt_under(&Owed::Refund(self.refund.clone()), self.key)? {
+        if let Some(attempt) = order.earlier_attempt_with_key(&Owed::Refund(self.refund.clone()), self.key)? {
             return retry_if(attempt.has_ended, ix, 0);
         }
         let seq = known.refunded_seq.filter(|_| self.amount.is_none() || self.amount == known.amount);
@@ -86,7 +86,7 @@ impl Inventory {
         let matches_paid =
             |attempt: &&RefundAttempt| !attempt.has_ended && paid.is_some() && attempt.amount == paid;
         let earlier = order
-            .attempt_under(&owed, key)?
+            .earlier_attempt_with_key(&owed, key)?
             .or_else(|| order.earlier_attempts(&owed).find(matches_paid).cloned());
         let expected = earlier.as_ref().map_or(known.amount, |attempt| attempt.amount);
         let is_paid_twice = earlier.is_some() && !known.is_due() && !order.tagged.rare.settled.contains(id);

@@ -34,7 +34,9 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let id = self.payment;
         let Some(known) = order.payment(id) else { return Ok(None) };
         let is_reached = order.is_revoked(id)
-            || order.attempt_under(&Owed::Payment(id.clone()), self.key)?.is_some_and(|old| old.has_ended)
+            || order
+                .earlier_attempt_with_key(&Owed::Payment(id.clone()), self.key)?
+                .is_some_and(|old| old.has_ended)
             || (known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none());
         retry_if(is_reached, ix, known.seq)
     }
@@ -44,7 +46,7 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let ix = cx.order(self.order)?;
         let (order, owed) = (state.orders.get(ix), Owed::Payment(id.clone()));
         let payment = sent_refund_payment(order, &owed)?;
-        order.attempt_under(&owed, key)?;
+        order.earlier_attempt_with_key(&owed, key)?;
         // The payment was split while this payout was in flight, so the payout settles the refund of its rest.
         if let Some((attempt, rest)) = order.split_payment(id) {
             let success = state.mark_refund_paid(step, cx.by, ix, &rest, None, None)?;

@@ -129,7 +129,7 @@ impl Inventory {
             Extent::Lines { may_fall_short } => {
                 self.change_order(ix, |order| order.tagged.was_unpriced = true);
                 if may_fall_short {
-                    self.notify_of_cap(step, ix);
+                    self.notify_refund_capped(step, ix);
                 }
             }
             Extent::Everything { rests_owed } => {
@@ -172,7 +172,7 @@ impl Inventory {
     }
 
     /// Raises the notice that an unpriced refund is capped by one payment's rest, although its lines may cost more.
-    pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: OrderSlot) {
+    pub(crate) fn notify_refund_capped(&self, step: &mut Step, ix: OrderSlot) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
         self.notify(step, ix, CAP_NOTICE, text);
     }

@@ -61,7 +61,7 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
             state.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
             state.announce_due(step, cx.by, ix, owed);
             if may_fall_short {
-                state.notify_of_cap(step, ix);
+                state.notify_refund_capped(step, ix);
             }
             return Ok(Success::applied(ix));
         };

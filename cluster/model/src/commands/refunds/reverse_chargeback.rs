@@ -58,7 +58,7 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
         // Cancellations during the chargeback refunded nothing from this payment, so a person must check whether it owes a refund.
         let has_cancelled = order.progress().cancellations.iter().any(|known| known.was_paid)
             || order.refunds().iter().any(|known| !known.lines.is_empty() && known.payment != *id)
-            || order.is_undone();
+            || order.is_cancelled_or_expired();
         let has_money = order.payment(id).is_some_and(|known| {
             payment_state == PaymentState::Accepted && !order.account(&known.payment).is_empty()
         });

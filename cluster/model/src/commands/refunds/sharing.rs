@@ -117,7 +117,7 @@ pub(super) fn requested_refund<'a>(order: &'a Order, owed: &Owed) -> Option<&'a 
 
 /// Whether the order is cancelled or expired, keeps no money, and has refunds that cover all of payment `id`.
 pub fn is_given_back(order: &Order, id: &PaymentId) -> bool {
-    order.is_undone()
+    order.is_cancelled_or_expired()
         && order.refundable().any(|payment| payment.id == *id && order.account(payment).is_empty())
         && !keeps_money(order)
 }
@@ -130,7 +130,8 @@ pub(super) fn keeps_money(order: &Order) -> bool {
     let is_free = |refund: &Refund| {
         refund.amount.is_some_and(|amount| amount.minor_units() == 0) && !rare.settled.contains(&refund.id)
     };
-    let is_for_units = |owed: &Owed| order.is_undone() || requested_refund(order, owed).is_none();
+    let is_for_units =
+        |owed: &Owed| order.is_cancelled_or_expired() || requested_refund(order, owed).is_none();
     progress.cancellations.iter().any(|known| known.was_paid)
         || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed))
         || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))

@@ -103,7 +103,7 @@ impl Inventory {
         let waiting = payments
             .filter(|payment| payment.state == PaymentState::Failed && order.is_uncaptured(&payment.id));
         for payment in Vec::from_iter(waiting.cloned()) {
-            let Some(cause) = closing_cause(self.orders.get(ix)) else { return };
+            let Some(cause) = unpayable_cause(self.orders.get(ix)) else { return };
             // Use a derived key. Only a report of this payment has the look-up that tells whether another order has used its id.
             self.assign_refund_key(ix, Owed::Payment(payment.id.clone()), 0);
             let due = Payment { state: PaymentState::RefundDue, ..payment };
@@ -113,7 +113,7 @@ impl Inventory {
 }
 
 /// Returns why a further payment must be refunded regardless of stock: the order is cancelled or already paid. Otherwise `None`.
-pub fn closing_cause(order: &Order) -> Option<RefundCause> {
+pub fn unpayable_cause(order: &Order) -> Option<RefundCause> {
     match order.status {
         OrderStatus::Cancelled => Some(RefundCause::OrderCancelled),
         _ => order.is_paid().then_some(RefundCause::AlreadyPaid),

@@ -61,7 +61,7 @@ impl Inventory {
         what: &EventKind,
         lines: Vec<Line>,
     ) {
-        for Line { store, item, qty } in &self.without_kits(lines).unwrap_or_default() {
+        for Line { store, item, qty } in &self.resolve_kits_and_aliases(lines).unwrap_or_default() {
             let (kind, qty, cause) = plain_movement(what, qty.get());
             let row = self.row_or_create(step, by, RowName { store, item });
             if self.check_bookable(row.slot(), kind, qty).is_ok() {

@@ -32,7 +32,7 @@ impl Inventory {
                 continue;
             };
             if event.kind == OrderEventKind::Fulfilled {
-                self.note_part(ix, event.seq, occurred_at);
+                self.record_part_time(ix, event.seq, occurred_at);
             } else if event.kind == OrderEventKind::Paid && !self.orders.get(ix).is_deferred() {
                 let owner = self.owner_of_order(ix);
                 self.recent_mut().payment_times().set_for(owner, event.order, occurred_at);
@@ -41,13 +41,13 @@ impl Inventory {
     }
 
     /// Records when the fulfillment or return with the order event `event` occurred, if attribution needs it, and reattributes the returns.
-    pub(crate) fn note_part(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
+    pub(crate) fn record_part_time(&mut self, ix: OrderSlot, event: Seq, occurred_at: UtcMillis) {
         if self.has_split_item(ix) {
             let owner = self.owner_of_order(ix);
             self.recent_mut().part_times().set_for(owner, event, occurred_at);
         }
         if self.has_split_item(ix) || self.orders.get(ix).tagged.has_early_returns {
-            self.review_returns(ix);
+            self.reattribute_returns(ix);
         }
     }
 
@@ -58,7 +58,7 @@ impl Inventory {
     }
 
     /// Reattributes an order's returns to the stores that their units left from, and updates `has_early_returns`. No goods move.
-    pub(crate) fn review_returns(&mut self, ix: OrderSlot) {
+    pub(crate) fn reattribute_returns(&mut self, ix: OrderSlot) {
         let returns = self.attributed_returns(ix);
         if returns != self.orders.get(ix).returns() {
             self.change_order(ix, |order| order.detail.get_or_insert_default().returns = returns);

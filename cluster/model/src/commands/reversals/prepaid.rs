@@ -57,7 +57,7 @@ impl Inventory {
     }
 
     /// Redates the sales whose goods a new count in `step.records[first..]` would otherwise subtract twice.
-    pub(crate) fn date_missed_goods(&mut self, step: &mut Step, first: usize) {
+    pub(crate) fn redate_for_counts(&mut self, step: &mut Step, first: usize) {
         let counts = Vec::from_iter(step.records[first..].iter().filter_map(|record| {
             let movement = record.movement()?;
             Some((movement.tagged()?.count?.time, self.find_row(&movement.store, &movement.item)?))
@@ -98,7 +98,7 @@ impl Inventory {
     }
 
     /// Undoes [`Self::redate`].
-    pub(crate) fn undate_prepaid(&mut self, step: &mut Step, event: &mut TrackedEvent) {
+    pub(crate) fn undo_redating(&mut self, step: &mut Step, event: &mut TrackedEvent) {
         let Some(report) = &event.report else { return };
         for line in event.handed_over.drain(..) {
             if let Some(sale) = &line.sale
@@ -141,7 +141,7 @@ impl Inventory {
     fn take_back_sale(&mut self, step: &mut Step, report: &Report, row: LiveRow, original: &Original) {
         let by = Attribution { code: Some(ReasonCode::Matched), ..report.by() };
         if self.book_reversal(step, by, &Planned { original, row, reopening: Reopening::Nothing }, None) {
-            self.cancel_counted(step, by, row, -original.delta, original.time());
+            self.cancel_already_counted(step, by, row, -original.delta, original.time());
         }
     }
 }

@@ -190,7 +190,7 @@ impl Inventory {
             Reopening::Nothing | Reopening::Fulfillment { .. } => {}
             Reopening::Cart(hold) => {
                 self.unconfirm(hold, &[(row, qty)].into(), seq, |line| &mut line.released);
-                self.return_allowance(hold);
+                self.free_launch_allowance(hold);
             }
             Reopening::Block(hold) => {
                 self.unconfirm(hold, &[(row, qty)].into(), seq, |line| &mut line.reserved);

@@ -152,7 +152,7 @@ impl Inventory {
         self.reopen_orders(step, by, booked);
         for (plan, reversal) in counted {
             let before = step.records.len();
-            self.cancel_counted(step, by, plan.row, -plan.original.delta, plan.original.time());
+            self.cancel_already_counted(step, by, plan.row, -plan.original.delta, plan.original.time());
             if step.records.len() > before {
                 self.tag_last(step, |tagged| tagged.corrects = Some(reversal));
             }
@@ -195,7 +195,7 @@ impl Inventory {
         self.account_for_merged_reversal(step, ix, original);
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
-            self.note_change(ix.slot(), seq, time, delta);
+            self.add_change_to_timeline(ix.slot(), seq, time, delta);
             // A count must absorb both the reversal and the rebooking of a match, or neither. The rebooking is judged by time alone.
             if by.code == Some(ReasonCode::Matched) {
                 return self.is_counted(ix.slot(), time);

@@ -52,7 +52,7 @@ impl Inventory {
     /// Closes the conflict of the void `id` once `order` no longer has more units returned than fulfilled.
     pub(crate) fn settle_void(&mut self, step: &mut Step, id: u128, order: OrderId) {
         if let Some(ix) = self.orders.find(order) {
-            self.review_returns(ix);
+            self.reattribute_returns(ix);
         }
         if let Some(event) = self.recent.events().get(id).filter(|_| !self.has_early_returns(order)) {
             self.track_event(step, id, TrackedEvent { is_pending: false, is_settled: true, ..event.clone() });
@@ -75,11 +75,11 @@ impl Inventory {
         if (void.is_some() || event.report.as_ref().is_some_and(|it| it.event.is_some()))
             && let Some(order) = planned.first().and_then(|it| self.remove_emptied_part(it.reopening))
         {
-            self.review_returns(order);
+            self.reattribute_returns(order);
         }
         event.booked.iter_mut().for_each(|original| original.is_reversed = true);
         event.paired.clear();
-        self.undate_prepaid(step, event);
+        self.undo_redating(step, event);
         (event.is_pending, event.is_settled) = (false, void.is_some());
         self.track_event(step, id, event.clone());
         Ok(())
@@ -121,7 +121,8 @@ impl Inventory {
     pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
         let original = |movement: &Movement| {
             let row = self.find_row(&movement.store, &movement.item);
-            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
+            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false)
+                .with_rebooking_fields(movement)
         };
         step.moved_goods(first, last).map(original).collect()
     }

@@ -39,14 +39,14 @@ impl Inventory {
         let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
         let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
         if let Some(CountLookup::Past(past)) = fact.lookup
-            && self.added_after(store, &item, Some(past.time)).is_some()
+            && self.balance_merge_after(store, &item, Some(past.time)).is_some()
         {
             return Err(crate::MergeRefusal::EarlierCount(item).into());
         }
         let item = &self.stocked_as(store, &item);
         let named = RowName { store, item: fact.item };
         if self.catalog.tags(item).untracked {
-            return Ok(self.success_on(named));
+            return Ok(self.row_response(named));
         }
         if item != fact.item {
             // The code may have moved to another item since the leader looked the count up.
@@ -69,11 +69,11 @@ impl Inventory {
             }
         };
         self.book_count(step, by, ix, &FactRef { lookup: lookup.as_ref(), ..*fact }, counted, as_of_seq)?;
-        Ok(self.success_on(named))
+        Ok(self.row_response(named))
     }
 
     /// The response to a fact: the named row, or a synthetic view if the name has no row, as for a kit or a barcode.
-    pub(crate) fn success_on(&self, name: RowName<'_>) -> Success {
+    pub(crate) fn row_response(&self, name: RowName<'_>) -> Success {
         let row = self.find_row(name.store, name.item);
         Success::applied(
             row.map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
@@ -102,10 +102,10 @@ impl Inventory {
         let before = self.rows.get(ix.slot()).on_hand();
         self.book(step, by, ix, (kind, signed(qty), cause));
         if let Some(time) = occurred_at {
-            self.note_change(ix.slot(), self.clock.last_seq, time, delta);
+            self.add_change_to_timeline(ix.slot(), self.clock.last_seq, time, delta);
         }
         if let Some(time) = occurred_at.filter(|_| is_counted) {
-            self.cancel_counted(step, by, ix, delta, time);
+            self.cancel_already_counted(step, by, ix, delta, time);
         }
         debug_assert_eq!(
             self.rows.get(ix.slot()).on_hand() - before,

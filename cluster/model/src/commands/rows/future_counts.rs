@@ -21,7 +21,7 @@ const NOTICE_CODE: &str = "count_in_future";
 impl Inventory {
     /// Redates counts if the cluster's UTC offset has jumped from `old_offset_ms` by more than the clocks of two leaders normally differ.
     #[inline]
-    pub(crate) fn follow_clock_step(&mut self, old_offset_ms: i64) {
+    pub(crate) fn redate_counts_after_clock_step(&mut self, old_offset_ms: i64) {
         let step_ms = self.clock.utc().1.saturating_sub(old_offset_ms);
         if step_ms.saturating_abs() <= MAX_CLOCK_STEP_MS || !self.rules().clock_corrections {
             return;

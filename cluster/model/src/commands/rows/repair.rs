@@ -33,7 +33,7 @@ impl Inventory {
                 *units -= i128::from(row.on_hand());
                 self.recreate_row(step, by, ix, &holds);
             } else if !holds.is_empty() {
-                let ix = self.kept_row(step, by, ix);
+                let ix = self.revive_row_if_removed(step, by, ix);
                 self.reserve_again(step, by, ix, holds.iter().map(|&(_, qty)| qty).sum());
             }
         }
@@ -52,7 +52,7 @@ impl Inventory {
             returns.sort_unstable();
             if returns.iter().map(|&(_, qty)| i128::from(qty)).sum::<i128>() == units {
                 for (ix, qty) in returns.into_iter().filter(|&(ix, _)| rows.get(ix).opening.get() == 0) {
-                    let ix = self.kept_row(step, by, ix);
+                    let ix = self.revive_row_if_removed(step, by, ix);
                     self.add_unless_counted(step, by, ix, signed(qty));
                 }
             }

@@ -50,7 +50,7 @@ impl<'a> Handler<'a> for CancelTransfer<'a> {
             state.book_transfer(step, by, id, from, MovementKind::Expected, -signed(qty));
         } else {
             // The source row can have been removed before the receipt was reversed.
-            state.kept_row(step, by, from);
+            state.revive_row_if_removed(step, by, from);
             state.check_arrival(ix, from, qty)?;
             state.block_arrival(step, by, ix, (from, qty));
             state.book_transfer(step, by, id, from, MovementKind::TransferIn, signed(qty));

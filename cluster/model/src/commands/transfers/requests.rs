@@ -34,7 +34,7 @@ impl Inventory {
         self.check_sendable(step, from, qty)?;
 
         let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
-        let row = self.kept_row(step, by, from);
+        let row = self.revive_row_if_removed(step, by, from);
         let cause = Cause::Hold { hold, expires_at: None, order: None };
         self.book(step, with_request_code(by), row, (MovementKind::Reserved, signed(qty), cause));
         let (seq, content) = (self.clock.last_seq, self.content(&shipment));

@@ -69,10 +69,10 @@ impl<'a> Handler<'a> for ShipRequest {
         }
 
         let by = Attribution { reference: reference.as_ref(), ..cx.by };
-        state.kept_row(step, by, to);
+        state.revive_row_if_removed(step, by, to);
         state.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let seq = state.clock.last_seq.0;
-        state.name_incoming_item(step, ix);
+        state.announce_incoming_item(step, ix);
         let last_seq = state.clock.last_seq.0;
         let shipped_at = state.shipping_time(timing);
         state.change_transfer(ix, |transfer| {

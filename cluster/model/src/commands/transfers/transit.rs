@@ -61,7 +61,7 @@ impl Inventory {
     ) -> Success {
         debug_assert!(!self.transfers.get(ix).is_request(), "a request has no units in transit");
         if end == TransferStatus::Cancelled {
-            self.name_incoming_item(step, ix);
+            self.announce_incoming_item(step, ix);
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_transfer(ix, |transfer| {
@@ -79,7 +79,7 @@ impl Inventory {
 
     /// After a movement on the source row, books an `Expected` movement of 0 on the destination row if the two rows have different items,
     /// as they do midway through a merge. Feed consumers read the incoming item from the movement.
-    pub(super) fn name_incoming_item(&mut self, step: &mut Step, ix: TransferSlot) {
+    pub(super) fn announce_incoming_item(&mut self, step: &mut Step, ix: TransferSlot) {
         let Transfer { id, from, to, .. } = *self.transfers.get(ix);
         if self.rows.get(from).item != self.rows.get(to).item {
             self.book_transfer(step, Attribution::default(), id, to, MovementKind::Expected, 0);
@@ -95,7 +95,7 @@ impl Inventory {
         kind: MovementKind,
         qty: i64,
     ) {
-        let row = self.kept_row(step, by, slot);
+        let row = self.revive_row_if_removed(step, by, slot);
         self.book(step, by, row, (kind, qty, Cause::Transfer { transfer }));
     }
 

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::rules::OtherBooking;
 use crate::commands::Step;
-use crate::commands::booking::notices::{Notice, cause_about, raise, receipt_notice_id};
+use crate::commands::booking::notices::{Notice, item_notice_cause, raise, receipt_notice_id};
 use crate::tables::arrivals::Arrival;
 use crate::types::stores::letter::{
     ADJUSTED_AFTER_RECEIPT, ADJUSTED_BEFORE_RECEIPT, COUNTED_BEFORE_RECEIPT, POSSIBLE_DOUBLE_RECEIPT,
@@ -75,7 +75,14 @@ impl Inventory {
         } else {
             json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
         };
-        raise(step, receipt_notice_id(row), &row.store, cause_about(cause_of(other), &row.item), body, &text);
+        raise(
+            step,
+            receipt_notice_id(row),
+            &row.store,
+            item_notice_cause(cause_of(other), &row.item),
+            body,
+            &text,
+        );
     }
 
     /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.

@@ -153,7 +153,7 @@ impl Inventory {
             self.movable_orders_on(ix).filter_map(move |(facet, orders)| match facet {
                 Facet::Row { group: group @ 1.., .. } => {
                     let group = self.rerouting_groups.text(u32::from(group) - 1);
-                    self.may_have_target(ix, group, orders).then_some(facet)
+                    self.may_have_reroute_target(ix, group, orders).then_some(facet)
                 }
                 _ => Some(facet),
             })

@@ -66,11 +66,14 @@ impl AgreementQuery {
     /// # Errors
     /// The first error of `read`.
     pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<AgreedRows, E> {
-        let settled = if self.rows.is_empty() { Seq(0) } else { self.last_record_in_time(&mut read)? };
+        let settled = if self.rows.is_empty() { Seq(0) } else { self.last_record_before_run(&mut read)? };
         let mut slots = Vec::with_capacity(self.rows.len());
         for Candidate { slot, expected_change, query } in &self.rows {
-            let change =
-                if query.is_idle_since(settled) { Some(0) } else { query.changed_after(&mut read)? };
+            let change = if query.is_unchanged_since_count(settled) {
+                Some(0)
+            } else {
+                query.changed_after(&mut read)?
+            };
             if change.map(i128::from) == Some(*expected_change) {
                 slots.push(u32::from(*slot));
             }
@@ -83,7 +86,7 @@ impl AgreementQuery {
 
     /// Binary-searches the ledger for the last record that was committed by the import's time, or 0. Commit times need not be monotonic, so
     /// all records before the result are treated as committed by then, whatever their timestamps.
-    fn last_record_in_time<E>(&self, read: &mut impl FnMut(Seq) -> Result<Record, E>) -> Result<Seq, E> {
+    fn last_record_before_run<E>(&self, read: &mut impl FnMut(Seq) -> Result<Record, E>) -> Result<Seq, E> {
         let (mut low, mut high, mut found) = (self.ledger_start.0, self.result.read_at.0 + 1, Seq(0));
         while low < high {
             let middle = low.midpoint(high);

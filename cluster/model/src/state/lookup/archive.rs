@@ -154,7 +154,7 @@ impl Inventory {
         let voided =
             command.voided_event().and_then(|id| self.recent.events().get(self.recent.chain(id).last()?));
         let rung_up = order_reference(command, self.rules())
-            .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
+            .map_or_else(Vec::new, |(store, reference)| self.orders_for_till_reference(store, reference));
         command
             .named_records()
             .chain(voided.map_or_else(|| self.deliveries_of(command), |event| self.documents_of_event(event)))
@@ -163,7 +163,11 @@ impl Inventory {
 
     /// The orders that a till's sale or return with `reference` may belong to. Tries the reference as given, then trimmed, in upper case
     /// and in lower case, and finally as an order id.
-    pub(crate) fn orders_to_ring_up(&self, store: &StoreId, reference: Option<&Reference>) -> Vec<OrderId> {
+    pub(crate) fn orders_for_till_reference(
+        &self,
+        store: &StoreId,
+        reference: Option<&Reference>,
+    ) -> Vec<OrderId> {
         let Some(reference) = reference.filter(|_| self.rules().sales_match_orders) else {
             return Vec::new();
         };
@@ -172,8 +176,9 @@ impl Inventory {
         let respelled = [str::to_owned, str::to_ascii_uppercase, str::to_ascii_lowercase]
             .into_iter()
             .filter_map(|respell| Reference::new(respell(typed)).ok().filter(|other| other != reference));
-        let mut candidates =
-            std::iter::once(reference.clone()).chain(respelled).map(|it| self.orders_named(store, &it));
+        let mut candidates = std::iter::once(reference.clone())
+            .chain(respelled)
+            .map(|it| self.orders_with_exact_reference(store, &it));
         // An order without a reference is known by its id.
         candidates
             .find(|orders| !orders.is_empty())
@@ -181,7 +186,7 @@ impl Inventory {
     }
 
     /// The orders with exactly this reference: those in memory, then the archived ones whose reference is still remembered.
-    fn orders_named(&self, store: &StoreId, reference: &Reference) -> Vec<OrderId> {
+    fn orders_with_exact_reference(&self, store: &StoreId, reference: &Reference) -> Vec<OrderId> {
         let in_memory = self.orders.with_reference_after(reference, 0).take(MAX_ORDERS_PER_REFERENCE);
         let in_memory = in_memory.map(|(_, ix)| self.orders.get(ix));
         let in_memory = in_memory.filter(|order| order.reference.as_ref() == Some(reference));

@@ -207,7 +207,7 @@ impl CountQuery {
     }
 
     /// Whether the row is certainly unchanged since the stated time. `settled` is a ledger record that was committed by that time.
-    pub(super) fn is_idle_since(&self, settled: Seq) -> bool {
+    pub(super) fn is_unchanged_since_count(&self, settled: Seq) -> bool {
         self.row.is_some_and(|row| row.last_seq <= settled && row.times.newest_stated <= self.stated)
     }
 

@@ -159,7 +159,7 @@ fn occurrence<E>(
     change: &Movement,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
 ) -> Result<Original, Stop<E>> {
-    let mut original = Original::of(change, None, false).tagged_as(change);
+    let mut original = Original::of(change, None, false).with_rebooking_fields(change);
     if let Some(reversal) = change.reversal() {
         (original.seq, original.committed_at) = (reversal.of, reversal.occurred_at);
         original.tagged.is_sale_on_books = match read(reversal.of) {

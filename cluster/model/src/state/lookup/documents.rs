@@ -29,14 +29,18 @@ impl Inventory {
     pub(crate) fn documents_of_event(&self, event: &TrackedEvent) -> Vec<ArchiveId> {
         let Some(report) = &event.report else { return Vec::new() };
         match (&report.what, &report.reference) {
-            (EventKind::NamedSale(order), _) => {
-                self.orders_to_ring_up(&report.store, Some(order)).into_iter().map(ArchiveId::Order).collect()
-            }
+            (EventKind::NamedSale(order), _) => self
+                .orders_for_till_reference(&report.store, Some(order))
+                .into_iter()
+                .map(ArchiveId::Order)
+                .collect(),
             (EventKind::Delivery(None), Some(reference)) => {
                 let goods = report.goods.iter();
-                goods.flat_map(|(item, _)| self.deliveries_named(&report.store, item, reference)).collect()
+                goods
+                    .flat_map(|(item, _)| self.deliveries_with_reference(&report.store, item, reference))
+                    .collect()
             }
-            (kind, _) => self.with_deliveries_beside(Vec::from_iter(kind.document())),
+            (kind, _) => self.with_related_deliveries(Vec::from_iter(kind.document())),
         }
     }
 
@@ -46,20 +50,20 @@ impl Inventory {
         let is_delivery = |kind| matches!(kind, FactKind::Receipt(_, ReceiptKind::Delivery));
         let found = match command.plain() {
             Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } => {
-                reference.as_ref().map(|reference| self.deliveries_named(to, item, reference))
+                reference.as_ref().map(|reference| self.deliveries_with_reference(to, item, reference))
             }
             Command::ReceiveTransfer { .. }
             | Command::CloseTransfer { .. }
             | Command::CancelTransfer { .. }
             | Command::Reschedule { .. }
             | Command::Action(_) => match command.properties().target {
-                Target::Transfer(transfer) => self.deliveries_beside(transfer),
+                Target::Transfer(transfer) => self.deliveries_sharing_reference(transfer),
                 _ => None,
             },
             Command::Reverse(_) => Some(self.deliveries_of_originals(command)),
             Command::StoreEvent(event) => match (&event.kind, &event.reference) {
                 (StoreEventKind::Void { .. }, _) => Some(self.deliveries_of_originals(command)),
-                (StoreEventKind::Receipt { transfer, .. }, _) => self.deliveries_beside(*transfer),
+                (StoreEventKind::Receipt { transfer, .. }, _) => self.deliveries_sharing_reference(*transfer),
                 (StoreEventKind::Scan { code, kind }, Some(reference)) if is_delivery(*kind) => {
                     self.deliveries_with(command, &event.store, &ItemRef::Code(code.clone()), reference)
                 }
@@ -76,20 +80,20 @@ impl Inventory {
     }
 
     /// The deliveries with the same destination row and reference as transfer `id`, or `None` if it has no known reference.
-    pub(crate) fn deliveries_beside(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
+    pub(crate) fn deliveries_sharing_reference(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
         let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
             Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
             None => self.recent.shared_references().get(id).map(|(to, reference)| (*to, reference))?,
         };
         let row = self.row_key(to);
-        Some(self.deliveries_named(&row.store, &row.item, reference))
+        Some(self.deliveries_with_reference(&row.store, &row.item, reference))
     }
 
     /// Extends `documents` with the deliveries that share a destination and a reference with any transfer among them.
-    pub(crate) fn with_deliveries_beside(&self, mut documents: Vec<ArchiveId>) -> Vec<ArchiveId> {
+    pub(crate) fn with_related_deliveries(&self, mut documents: Vec<ArchiveId>) -> Vec<ArchiveId> {
         for position in 0..documents.len() {
             if let ArchiveId::Transfer(id) = documents[position] {
-                documents.extend(self.deliveries_beside(id).unwrap_or_default());
+                documents.extend(self.deliveries_sharing_reference(id).unwrap_or_default());
             }
         }
         documents
@@ -98,7 +102,7 @@ impl Inventory {
     /// The deliveries that share a reference with the transfers whose movements a void or a reversal takes back.
     fn deliveries_of_originals(&self, command: &Command) -> Vec<ArchiveId> {
         let transfers = command.originals().iter().filter_map(|original| match original.archive_id()? {
-            ArchiveId::Transfer(id) => self.deliveries_beside(id),
+            ArchiveId::Transfer(id) => self.deliveries_sharing_reference(id),
             _ => None,
         });
         transfers.flatten().collect()
@@ -115,11 +119,16 @@ impl Inventory {
         let item = self.resolve(named, command.occurred_at()).ok()?.item;
         let parts = self.kit_as_of(&item, command.occurred_at()).into_iter().flat_map(|parts| parts.iter());
         let items = parts.map(|(part, _)| part).chain([&item]);
-        Some(items.flat_map(|item| self.deliveries_named(store, item, reference)).collect())
+        Some(items.flat_map(|item| self.deliveries_with_reference(store, item, reference)).collect())
     }
 
     /// The deliveries of `item` to `store` with `reference`, in memory or archived, including those to rows merged into its row.
-    fn deliveries_named(&self, store: &StoreId, item: &ItemId, reference: &Reference) -> Vec<ArchiveId> {
+    fn deliveries_with_reference(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        reference: &Reference,
+    ) -> Vec<ArchiveId> {
         let row = self.row_slot(store, &self.stocked_as(store, item)).filter(|_| self.rules().filed_reports);
         let Some(row) = row else { return Vec::new() };
         let key = spelling_key(reference.as_str());

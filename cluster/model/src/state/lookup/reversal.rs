@@ -148,7 +148,7 @@ impl ReversalQuery {
                     original.withdrawal = found.or(withdraws_idle.then_some(idle)).map(Box::new);
                 }
                 if self.is_tagged {
-                    original = original.tagged_as(movement);
+                    original = original.with_rebooking_fields(movement);
                     original.tagged.read_at = self.read_at;
                 }
                 Ok(original)

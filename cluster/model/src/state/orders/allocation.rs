@@ -20,7 +20,7 @@ impl Inventory {
             return Vec::new();
         }
         let waiting = self.claims_of(order, hold).into_iter().filter_map(|claim| {
-            let missing = self.missing_through(order, &claim);
+            let missing = self.shortage_through_claim(order, &claim);
             let qty = missing.min(claim.unpicked);
             (qty > 0).then(|| Backorder {
                 row: self.row_key(claim.row),
@@ -41,7 +41,7 @@ impl Inventory {
         let mut stores: BTreeMap<u32, bool> = BTreeMap::new();
         for claim in self.claims_of(order, hold) {
             if claim.unpicked > 0 && is_wanted(claim.row) {
-                let has_goods = self.missing_through(order, &claim) == 0;
+                let has_goods = self.shortage_through_claim(order, &claim) == 0;
                 *stores.entry(self.rows.get(claim.row).store).or_insert(true) &= has_goods;
             }
         }
@@ -50,7 +50,7 @@ impl Inventory {
 
     /// How many units the row lacks to serve its queue up to and including the `claim` of `order`. The shortage falls on the end of the
     /// queue first: if the row is 5 short and 3 units are reserved behind the claim, the result is 2.
-    fn missing_through(&self, order: &Order, claim: &RowClaim) -> u64 {
+    fn shortage_through_claim(&self, order: &Order, claim: &RowClaim) -> u64 {
         let row = claim.row;
         let committed_first = self.rules().short_lines_checked
             && self.rows.get(row).is_oversold(self.extras.get(row).preordered);

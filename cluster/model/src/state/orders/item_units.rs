@@ -83,7 +83,7 @@ impl Inventory {
         let lines = self.totals_on_rows(Some(order), hold);
         let found = match order.tagged.kits.iter().find(|(kit, _)| kit == item) {
             Some(kit) => self.kit_units(&lines, kit, &order.tagged.rare.loose_sets),
-            None => self.own_units(&lines, |own| self.final_id(own) == self.final_id(item)),
+            None => self.units_of_items(&lines, |own| self.final_id(own) == self.final_id(item)),
         };
         found.into_values().collect()
     }
@@ -97,7 +97,7 @@ impl Inventory {
             return Vec::new();
         }
         let mut lines = self.totals_on_rows(Some(order), hold);
-        self.stopped_among(Some(order), hold, &mut lines).into_values().collect()
+        self.stopped_units_in_lines(Some(order), hold, &mut lines).into_values().collect()
     }
 
     /// Maps each row on which a hold has units under a stop-sale to the stopped item or kit, and to the open units that are unaffected. If
@@ -111,7 +111,7 @@ impl Inventory {
         if !rows.is_empty() && self.rules().recalls_by_unit {
             let order = self.order_with(hold);
             let mut lines = self.totals_on_rows(order, hold);
-            let stopped = self.stopped_among(order, hold, &mut lines);
+            let stopped = self.stopped_units_in_lines(order, hold, &mut lines);
             rows.retain(|&row, found| {
                 let units = stopped.get(&row).filter(|units| units.open > 0);
                 units.map(|share| *found = (share.item.clone(), lines[&row].open - share.open)).is_some()
@@ -134,7 +134,7 @@ impl Inventory {
             let units = before.entry(row).or_default();
             (units.open, units.left) = (units.open + qty, units.left.saturating_sub(qty));
         }
-        let mut stopped = self.stopped_among(Some(order), hold, &mut before);
+        let mut stopped = self.stopped_units_in_lines(Some(order), hold, &mut before);
         stopped.retain(|row, units| left.get(row).is_some_and(|&qty| units.open + qty > before[row].open));
         stopped.into_iter().map(|(row, units)| (row, units.item)).collect()
     }
@@ -259,7 +259,7 @@ impl Inventory {
     }
 
     /// The stopped units in `lines`, by row. Notes each stopped kit's share in `lines`, so that two kits do not claim the same units.
-    fn stopped_among(
+    fn stopped_units_in_lines(
         &self,
         order: Option<&Order>,
         hold: &Hold,
@@ -269,7 +269,7 @@ impl Inventory {
             Some(order) => (&order.tagged.kits[..], &order.tagged.rare.loose_sets[..]),
             None => (self.kits_of(hold), self.loose_sets_of(hold)),
         };
-        let mut stopped = self.own_units(lines, |item| self.own_stop_sale(item).is_some());
+        let mut stopped = self.units_of_items(lines, |item| self.own_stop_sale(item).is_some());
         for kit in kits.iter().filter(|(kit, _)| self.own_stop_sale(kit).is_some()) {
             for (row, more) in self.kit_units(lines, kit, loose) {
                 lines.entry(row).or_default().stopped += more.open;
@@ -285,7 +285,11 @@ impl Inventory {
     }
 
     /// The open and handed-over units of the rows whose item `is_wanted`, regardless of kits.
-    fn own_units(&self, lines: &Lines, is_wanted: impl Fn(&ItemId) -> bool) -> BTreeMap<RowSlot, ItemUnits> {
+    fn units_of_items(
+        &self,
+        lines: &Lines,
+        is_wanted: impl Fn(&ItemId) -> bool,
+    ) -> BTreeMap<RowSlot, ItemUnits> {
         let wanted =
             lines.iter().filter(|&(&row, units)| units.open + units.left > 0 && is_wanted(self.item_on(row)));
         let found = wanted.map(|(&row, &Units { open, left, returned, .. })| {

@@ -93,14 +93,15 @@ impl Inventory {
         let before: Units = hold.reserved_lines().collect();
         let movable = MovableUnits::of(self, order, hold, &mut 0);
         let missing = Vec::from_iter(short.into_iter().map(|row| (row, self.oversold_by(row))));
-        let after = self.moved_lines(rerouting, &movable, (&before, before.clone()), &missing, &Units::new());
+        let after =
+            self.move_short_lines(rerouting, &movable, (&before, before.clone()), &missing, &Units::new());
         debug_assert_eq!(after != before, RerouteSearches::default().would_move(self, order, hold));
         (after != before).then_some(after)
     }
 
     /// Returns the `wanted` lines after moving as many as possible off the rows that are `missing` units, to the best stores of the group.
     /// `before` is what the order reserves already. The `overdue` units, which expired holds still reserve, count as free.
-    pub(crate) fn moved_lines(
+    pub(crate) fn move_short_lines(
         &self,
         rerouting: &Rerouting,
         movable: &MovableUnits<'_>,
@@ -156,13 +157,18 @@ impl Inventory {
 
     /// Whether a store of `group` may have a free unit of the item of row `from`. This is only a pre-filter, so it returns true without
     /// checking if that would examine more than `most` stores.
-    pub(in crate::state) fn may_have_target(&self, from: RowSlot, group: &GroupId, most: usize) -> bool {
+    pub(in crate::state) fn may_have_reroute_target(
+        &self,
+        from: RowSlot,
+        group: &GroupId,
+        most: usize,
+    ) -> bool {
         let Some(group) = self.groups.get(group) else { return false };
         let (stores, none) = (self.rows.supply().stores(Some(self.rows.get(from).item)), &Units::new());
         let offer =
             |position: usize| self.offer(from, self.live_store(&group.stores[position])?, (none, none), none);
         stores.len().min(group.stores.len()) > most
-            || self.members_among(group, stores).filter_map(offer).any(|(_, free)| free > 0)
+            || self.group_positions_in(group, stores).filter_map(offer).any(|(_, free)| free > 0)
     }
 
     /// Ranks the `stores` that have free units of every line of `bundle`. Stores that the order already uses come first, then those with

@@ -16,7 +16,7 @@ impl Inventory {
     }
 
     /// Intersects `group` with `stores`, and returns positions in the group, in any order. It iterates over the smaller of the two.
-    pub(crate) fn members_among(&self, group: &Group, stores: &StoreSet) -> impl Iterator<Item = usize> {
+    pub(crate) fn group_positions_in(&self, group: &Group, stores: &StoreSet) -> impl Iterator<Item = usize> {
         let (of_set, of_group) =
             if stores.len() < group.stores.len() { (stores.len(), 0) } else { (0, group.stores.len()) };
         let position = |store| group.position(self.stores.text(store), self.stores.hash(store));

@@ -548,7 +548,7 @@ impl Holds {
     }
 
     /// The row of each hold line that is overdue at `by`, which must not be in the past. `None` if there are more than `most` lines.
-    pub fn rows_due_by(&self, by: ClusterTime, most: usize) -> Option<Vec<RowSlot>> {
+    pub fn overdue_rows_at(&self, by: ClusterTime, most: usize) -> Option<Vec<RowSlot>> {
         if self.due > most as u64 {
             return None;
         }

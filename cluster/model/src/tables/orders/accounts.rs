@@ -115,7 +115,7 @@ impl Order {
 
     /// Adds withdrawn refunds and refund caps to an order's view. Withdrawn refunds move to lists of their own, because older clients pay
     /// everything that the ordinary lists show as due.
-    pub(in crate::tables) fn show_accounts(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
+    pub(in crate::tables) fn add_accounts_to_view(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
         shown.tagged.withdrawn_refunds =
             shown.refunds.extract_if(.., |refund| self.is_withdrawn(refund)).collect();
         for payment in payments.iter_mut() {
@@ -127,6 +127,6 @@ impl Order {
                 shown.tagged.refund_caps.push((payment.id.clone(), cap));
             }
         }
-        self.show_holds(payments, shown);
+        self.add_held_refunds_to_view(payments, shown);
     }
 }

@@ -45,7 +45,7 @@ impl Order {
     ///
     /// # Errors
     /// If the refund has never had that key.
-    pub fn attempt_under(
+    pub fn earlier_attempt_with_key(
         &self,
         owed: &Owed,
         key: Option<&RefundId>,
@@ -58,7 +58,7 @@ impl Order {
         earlier.map(Some).ok_or_else(|| Refusal::UnknownRefund { refund: key.clone() })
     }
 
-    /// Like [`Self::attempt_under`], for a report that a refund has failed. A report without a key refers to the first attempt, so that a
+    /// Like [`Self::earlier_attempt_with_key`], for a report that a refund has failed. A report without a key refers to the first attempt, so that a
     /// retry of that report does not fail the second attempt too.
     pub fn failed_attempt(
         &self,
@@ -66,7 +66,7 @@ impl Order {
         key: Option<&RefundId>,
     ) -> Result<Option<RefundAttempt>, Refusal> {
         if key.is_some() {
-            return self.attempt_under(owed, key);
+            return self.earlier_attempt_with_key(owed, key);
         }
         let first = self.tagged.rare.attempts.iter().find(|attempt| attempt.of == *owed);
         Ok(first.filter(|attempt| attempt.hash != self.current_attempt(owed).hash).cloned())

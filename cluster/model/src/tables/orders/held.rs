@@ -44,7 +44,7 @@ impl Order {
     }
 
     /// Like [`Self::hold_of`], without cloning the refund's id.
-    pub fn hold_of_refund(&self, refund: &Refund) -> Option<RefundHold> {
+    pub fn refund_hold_of(&self, refund: &Refund) -> Option<RefundHold> {
         let is_refund = |owed: &Owed| matches!(owed, Owed::Refund(id) if *id == refund.id);
         self.tagged.rare.holds.iter().find(|(owed, _)| is_refund(owed)).map(|(_, hold)| *hold)
     }
@@ -78,7 +78,7 @@ impl Order {
     pub fn standing_refunds(&self) -> impl Iterator<Item = &Refund> {
         self.refunds().iter().filter(|refund| {
             matches!(
-                self.hold_of_refund(refund),
+                self.refund_hold_of(refund),
                 None | Some(RefundHold::Released | RefundHold::Held(HoldCause::GoodsLeft))
             )
         })
@@ -91,13 +91,13 @@ impl Order {
     }
 
     /// Moves suspended refunds to lists of their own in an order's view, because older clients pay all that the ordinary lists show as due.
-    pub(super) fn show_holds(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
+    pub(super) fn add_held_refunds_to_view(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
         if self.tagged.rare.holds.is_empty() && self.tagged.rare.paid_for.is_empty() {
             return;
         }
         for mut refund in std::mem::take(&mut shown.refunds) {
             refund.lines = self.paid_for(&refund).to_vec();
-            match self.hold_of_refund(&refund) {
+            match self.refund_hold_of(&refund) {
                 None | Some(RefundHold::Released) => shown.refunds.push(refund),
                 Some(RefundHold::Dismissed | RefundHold::Replaced(_) | RefundHold::Revoked) => {
                     shown.tagged.withdrawn_refunds.push(refund);

@@ -176,7 +176,7 @@ impl Order {
             shown.tagged.lacks_payment = !self.tagged.rare.revoked.is_empty() && !self.is_captured();
             // An immediate order keeps the time, because that is when its goods were sold.
             shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
-            self.show_accounts(&mut payments, shown);
+            self.add_accounts_to_view(&mut payments, shown);
             if rules.refunds_follow_provider {
                 shown.tagged.replaced_refunds = self.replaced_refunds();
             }
@@ -202,7 +202,7 @@ impl Order {
 
     /// Whether the shop must pay a refund now. While the order stands, a refund of an uncaptured payment waits for the capture.
     pub fn has_refund_to_pay(&self) -> bool {
-        let is_waiting = || !self.is_undone() && !self.tagged.rare.uncaptured.is_empty();
+        let is_waiting = || !self.is_cancelled_or_expired() && !self.tagged.rare.uncaptured.is_empty();
         let has_payable = || {
             let due = self.refunds().iter().filter(|refund| refund.is_due());
             let captured = due.filter(|refund| !self.is_uncaptured(&refund.payment));
@@ -214,7 +214,7 @@ impl Order {
     }
 
     /// Whether the order was cancelled or has expired.
-    pub const fn is_undone(&self) -> bool {
+    pub const fn is_cancelled_or_expired(&self) -> bool {
         matches!(self.status, OrderStatus::Cancelled | OrderStatus::Expired)
     }
 

@@ -63,7 +63,7 @@ impl Orders {
     }
 
     /// Increments the order's version. No index depends on it, so this is cheaper than [`Self::change`].
-    pub fn count_change(&mut self, ix: OrderSlot) {
+    pub fn increment_version(&mut self, ix: OrderSlot) {
         self.lists.changed.insert(ix);
         self.orders.get_mut(ix).tagged.changes += 1;
     }

@@ -127,7 +127,7 @@ pub struct TrackedEvent {
 impl TrackedEvent {
     /// Saves the current movements as `first_booked`, so that the caller can still name the event by them after it is booked again. `last`
     /// is the sequence number that the response gave, which stands for the whole event.
-    pub fn first_booked_until(mut self, last: Seq) -> Self {
+    pub fn with_first_booking(mut self, last: Seq) -> Self {
         let others = self.booked.iter().filter(|movement| movement.seq < last);
         self.first_booked = others.map(|movement| (movement.seq, Some(movement.row.item.clone()))).collect();
         self.first_booked.extend(self.booked.first().map(|_| (last, None)));

@@ -110,7 +110,7 @@ impl LaunchTotals {
     }
 
     /// The number of distinct owners across `launch` and the launches that it has absorbed when items were merged.
-    pub fn all_owner_count(&self, launch: &Launch) -> u64 {
+    pub fn owner_count_with_merged(&self, launch: &Launch) -> u64 {
         let merged =
             launch.merged.iter().filter_map(|id| self.launches.get(id)).flat_map(BTreeMap::keys).flatten();
         let others = set_of(merged.filter(|owner| self.total(launch.id, owner).is_none()));

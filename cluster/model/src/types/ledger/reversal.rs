@@ -119,7 +119,7 @@ impl Original {
     }
 
     /// Copies the fields of `movement` that are needed to book it again after a reversal, from model version 8 on.
-    pub(crate) fn tagged_as(self, movement: &Movement) -> Self {
+    pub(crate) fn with_rebooking_fields(self, movement: &Movement) -> Self {
         let tagged = TaggedOriginal {
             actor: movement.actor.clone(),
             reason: movement.reason.clone(),

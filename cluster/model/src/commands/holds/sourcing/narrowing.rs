@@ -33,7 +33,7 @@ impl Inventory {
             for stores in
                 item.and_then(|item| freed.get(&item)).into_iter().chain([self.rows.supply().stores(item)])
             {
-                demand.is_sold_out &= self.members_among(groups[demand.group], stores).next().is_none();
+                demand.is_sold_out &= self.group_positions_in(groups[demand.group], stores).next().is_none();
                 is_scarce &= stores.len() <= most;
                 if is_scarce {
                     stores.iter().for_each(|store| offering.set(store, true));
@@ -42,7 +42,7 @@ impl Inventory {
         }
         // Every group keeps the same stores, so that they keep their order of first appearance.
         let narrowed = |group: &&'a Group| {
-            let mut positions = Vec::from_iter(self.members_among(group, &offering));
+            let mut positions = Vec::from_iter(self.group_positions_in(group, &offering));
             positions.sort_unstable();
             positions.into_iter().map(|position| &group.stores[position]).collect()
         };
@@ -63,7 +63,7 @@ impl Inventory {
         if terms.accept_until.is_some() || old.is_some_and(|old| old.order.is_some()) {
             return None;
         }
-        let overdue = self.holds.rows_due_by(self.clock.now, most)?;
+        let overdue = self.holds.overdue_rows_at(self.clock.now, most)?;
         let own = old.into_iter().flat_map(Hold::reserved_lines);
         let early = self.uncovered_hand_overs(terms.order.map(|(order, _)| order), terms.reference);
         let mut freed = BTreeMap::<u32, StoreSet>::new();

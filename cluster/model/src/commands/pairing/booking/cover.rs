@@ -126,7 +126,7 @@ impl Inventory {
         let returned = OrderReturn { request: &request, sent_hash: None };
         self.take_back(step, report.by(), ix, returned, (&request.lines, &[])).ok()?;
         if report.event.is_some() {
-            self.note_part(ix, self.clock.last_seq, UtcMillis(report.occurred_at_ms));
+            self.record_part_time(ix, self.clock.last_seq, UtcMillis(report.occurred_at_ms));
         }
         self.keep_request_id(ix, report);
         Some(covered)
@@ -244,7 +244,7 @@ impl Inventory {
     pub(super) fn untrack_prepaid(&mut self, step: &mut Step, id: u128) {
         let id = DerivedId::Prepaid(id).get();
         if let Some(mut event) = self.recent.events().get(id).cloned() {
-            self.undate_prepaid(step, &mut event);
+            self.undo_redating(step, &mut event);
             self.recent_mut().events().remove(id);
         }
     }

@@ -77,7 +77,7 @@ impl Inventory {
     }
 
     /// Whether a receipt that has only a reference can belong to this transfer, which must be uncancelled and have departed by then.
-    pub(crate) fn can_have_brought(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
+    pub(crate) fn may_own_receipt(&self, ix: TransferSlot, receipt: &FiledReport) -> bool {
         let transfer = self.transfers.get(ix);
         transfer.status != TransferStatus::Cancelled
             && self.recent.departure_times().get(transfer.id) <= Some(&UtcMillis(receipt.occurred_at_ms))
@@ -158,7 +158,7 @@ impl Inventory {
                 if part.is_by_reference
                     && is_near
                     && !part.goods.is_empty()
-                    && self.check_unbookable(step, part).is_ok()
+                    && self.check_can_unbook(step, part).is_ok()
                 {
                     let (_, qty, home) = receipts.entry(part.id).or_insert_with(|| (part.clone(), 0, 0));
                     *qty += part.goods.drain(..).map(|line| line.qty.get()).sum::<u64>();
@@ -174,7 +174,7 @@ impl Inventory {
         for (receipt, qty, home) in receipts {
             let is_eligible = |position: usize| {
                 let (ix, file) = &files[position];
-                position == home || (self.can_have_brought(*ix, &receipt) && self.has_room(file, 1))
+                position == home || (self.may_own_receipt(*ix, &receipt) && self.has_room(file, 1))
             };
             let parts = divide(&receipt, qty, home, &mut vacancies, &is_eligible);
             let is_split = receipt.is_split || parts[home] < qty;

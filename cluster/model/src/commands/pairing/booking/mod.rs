@@ -31,7 +31,7 @@ impl Inventory {
     /// Changes the shares of the reports of `act` to `wanted`. Reverses the changed reports newest first, then books them oldest first.
     fn rebook_reports(&mut self, step: &mut Step, file: &mut OpenFile, act: Act, mut wanted: Vec<Shares>) {
         let document = file.document;
-        let is_reversible = |report: &FiledReport| self.check_unbookable(step, report).is_ok();
+        let is_reversible = |report: &FiledReport| self.check_can_unbook(step, report).is_ok();
         let mut changed = changed_shares(&file.content.reports, act, &mut wanted, &is_reversible);
         changed.sort_by_key(|&position| {
             let report = &file.content.reports[position];
@@ -57,7 +57,7 @@ impl Inventory {
     }
 
     /// Checks that all movements that are booked for `report` can be reversed.
-    pub(crate) fn check_unbookable(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
+    pub(crate) fn check_can_unbook(&self, step: &Step, report: &FiledReport) -> Result<(), Refusal> {
         reversible_groups(report.act, &report.booked)
             .try_for_each(|originals| self.plan_reversals(step, originals, OnReturned::Reopen).map(drop))
     }
@@ -78,7 +78,7 @@ impl Inventory {
         planned.ok()
     }
 
-    /// Reverses all movements of a report and clears its shares. The report must have passed [`Self::check_unbookable`].
+    /// Reverses all movements of a report and clears its shares. The report must have passed [`Self::check_can_unbook`].
     pub(crate) fn unbook_report(
         &mut self,
         step: &mut Step,

@@ -16,7 +16,7 @@ pub type Move = (Line, RowKey);
 impl Inventory {
     /// Plans the moves that bring each row's open units up to `needed`. A row gets back at most what was moved out of it, and only from
     /// rows that units were moved into and that do not need them.
-    pub(crate) fn moves_back(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
+    pub(crate) fn plan_reclaim(&self, ix: OrderSlot, needed: &Units) -> Vec<Move> {
         let order = self.orders.get(ix);
         if order.tagged.rare.moved_out.is_empty() || !order.awaits_fulfillment() {
             return Vec::new();
@@ -42,9 +42,9 @@ impl Inventory {
         moves
     }
 
-    /// Applies [`Self::moves_back`], and records the moves so that they can be undone if the hand-over is voided.
+    /// Applies [`Self::plan_reclaim`], and records the moves so that they can be undone if the hand-over is voided.
     pub(super) fn reclaim_for_hand_over(&mut self, step: &mut Step, ix: OrderSlot, needed: &Units) {
-        let moves = self.moves_back(ix, needed);
+        let moves = self.plan_reclaim(ix, needed);
         let earlier = self.orders.get(ix).tagged.rare.reclaimed.clone();
         if self.move_units(step, ix, &moves, "handed over by the earlier store") {
             self.change_order_tags(ix, |tags| tags.rare.reclaimed = [earlier, moves].concat());

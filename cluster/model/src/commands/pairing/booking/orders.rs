@@ -26,11 +26,11 @@ impl Inventory {
             hand_overs = self.tally_hand_overs(ix, file, &returns);
             self.book_hand_overs(step, ix, file, &hand_overs);
         }
-        self.review_returns(ix);
+        self.reattribute_returns(ix);
         self.book_returns(step, ix, file, &returns);
 
         let uncovered = ordered_goods(&hand_overs).less(&file.covered(Act::HandOver));
-        self.free_sold_units(step, ix, &uncovered);
+        self.reserve_all_but_sold(step, ix, &uncovered);
         self.record_uncovered(step, ix, file, &uncovered);
         self.review_stray_goods(step, ix, file, &uncovered);
 
@@ -137,7 +137,7 @@ impl Inventory {
             capacity.take(self.final_id(&row.item), qty)
         });
         self.rebook_reports(step, file, Act::Return, wanted);
-        self.review_returns(ix);
+        self.reattribute_returns(ix);
     }
 
     /// Stores on the order the goods that have left without being covered by it, because they decide whether its refunds are held.
@@ -176,7 +176,7 @@ impl Inventory {
         for report in file.content.reports.iter_mut().rev() {
             if report.act == Act::HandOver
                 && report.shares.contains_key(row)
-                && self.check_unbookable(step, report).is_ok()
+                && self.check_can_unbook(step, report).is_ok()
             {
                 self.unbook_report(step, file.document, report, Unbooking::Match);
             }

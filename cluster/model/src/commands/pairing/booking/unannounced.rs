@@ -19,7 +19,7 @@ use crate::{Inventory, Original, Reason, ReasonCode};
 
 impl Inventory {
     /// Pairs the waiting receipts again after `receipt` was added or removed. Does nothing unless it has only a reference.
-    pub(crate) fn review_unannounced(&mut self, step: &mut Step, receipt: &Report) {
+    pub(crate) fn pair_unannounced(&mut self, step: &mut Step, receipt: &Report) {
         let (EventKind::Delivery(None), Some(reference), Some(time)) =
             (&receipt.what, &receipt.reference, receipt.occurred_at)
         else {
