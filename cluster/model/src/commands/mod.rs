@@ -39,6 +39,7 @@ pub mod merging;
 pub mod orders;
 pub mod pairing;
 pub mod payments;
+pub mod prelude;
 pub mod properties;
 pub mod refunds;
 pub mod registry;

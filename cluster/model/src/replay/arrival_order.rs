@@ -1,11 +1,9 @@
 //! Sales, receipts and counts under model versions 1 and 2, which apply them as they arrive. That is wrong for late ones, but old log
 //! entries and backups replay under these rules. `facts` has the current ones.
 
-use crate::commands::booking::book::out_of_range;
-use crate::commands::{Attribution, Decision, RowName, Step, Success};
-use crate::tables::signed;
+use crate::commands::prelude::*;
 use crate::types::stores::fact::FactRef;
-use crate::{Cause, CountBasis, FactKind, Inventory, MAX_TOTAL, MovementKind, Refusal};
+use crate::{CountBasis, FactKind};
 
 impl Inventory {
     /// Books a fact regardless of when it occurred. A count is compared with the balance in `basis`, or else with the current one.

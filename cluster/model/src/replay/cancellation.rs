@@ -3,10 +3,8 @@
 use super::sharing_before_accounts::{plan_refunds, plan_single_refund};
 use crate::commands::orders::cancel::Cancel;
 use crate::commands::orders::cancellation::{CancelEffect, CancelledUnits, RefundedCancellation};
+use crate::commands::prelude::*;
 use crate::commands::refunds::sharing::{Extent, RefundPlan};
-use crate::commands::{Attribution, Conditions, Decision, Step, Success};
-use crate::tables::{Order, OrderSlot};
-use crate::{Inventory, RefundId, Refusal};
 
 impl Inventory {
     /// Cancels under the rules from before held refunds, so that every refund is due at once.

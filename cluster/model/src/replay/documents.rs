@@ -1,20 +1,13 @@
 //! How model versions 7 and 8 book a store's report on its *document* (order, transfer or block). The units that the document accepts are
 //! *covered*. The caller books the rest as plain movements.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::{MergedLine, part_of};
+use crate::commands::booking::lines::part_of;
 use crate::commands::orders::fulfillment::FulfilRequest;
 use crate::commands::orders::returns::OrderReturn;
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
-use crate::commands::{Conditions, Step, Taking, Timing};
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report, Sender};
-use crate::tables::{IndexKey, OrderSlot, RowSlot, TransferSlot};
-use crate::{
-    ArchiveId, Conflict, FulfillmentId, HoldId, Inventory, Line, OrderId, OrderStatus, Quantity, Refusal,
-    ReturnId, ReturnRequest,
-};
+use crate::{Conflict, FulfillmentId, ReturnId, ReturnRequest};
 
 impl Inventory {
     /// Books as much of `lines` as possible on the document that the report names.

@@ -1,13 +1,10 @@
 //! How model version 8 settles the events that wait for a document: one at a time, each by booking it again.
 
-use crate::collections::btree::set_of;
-use crate::commands::Step;
 use crate::commands::events::matching::changed_documents;
+use crate::commands::prelude::*;
 use crate::tables::recent::Class;
 use crate::tables::recent::events::EventKind;
 use crate::tables::recent::keys::ReferenceMatch;
-use crate::tables::{IndexKey, TrackedEvent};
-use crate::{ArchiveId, Inventory, RowKey};
 
 /// Settling an event reads its whole order, so one command settles at most this many events times lines of the order. That is all
 /// that can wait for an order of up to 390 lines. The others settle at the order's next change.

@@ -1,10 +1,7 @@
 //! Checkouts and returns under model versions 5 and 6.
 
-use crate::commands::booking::lines::merge_lines;
 use crate::commands::holds::basket::HoldRequest;
-use crate::commands::{Attribution, Step, Terms};
-use crate::tables::OrderSlot;
-use crate::{Inventory, Line, Refusal, StoreId};
+use crate::commands::prelude::*;
 
 impl Inventory {
     /// Makes a cart the hold of a new order. Its released units count as cancelled, and its deadline may become earlier.

@@ -1,16 +1,11 @@
 //! How model version 8 pairs returns. Staff, a till and the shop may each report the same return. Units that another [`Sender`] has booked
 //! are *paired*, and not booked again. Two reports of one reporter, or of two stores, are always different goods.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::set_of;
-use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::commands::booking::lines::part_of;
 use crate::commands::orders::returns::OrderReturn;
-use crate::commands::{Attribution, Decision, Step, Timing};
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::recent::keys::DerivedId;
-use crate::tables::{OrderSlot, RowSlot, TrackedEvent};
-use crate::{Inventory, Line, OrderId, Reference, StoreId};
 
 impl Inventory {
     /// The oldest order with `reference` that has any of a report's goods, from whichever store.

@@ -1,10 +1,8 @@
 //! The refunds of deposits and edits under model version 7, and their review when a cluster leaves that version.
 
 use super::sharing_before_accounts::plan_refunds;
+use crate::commands::prelude::*;
 use crate::commands::refunds::sharing::PaymentShare;
-use crate::commands::{Attribution, Step};
-use crate::tables::OrderSlot;
-use crate::{Amount, Inventory, Refusal};
 
 impl Inventory {
     /// Refunds the rest of each refundable deposit. Skips one of unknown amount that already has a refund.

@@ -1,8 +1,6 @@
 //! The content hashes that model version 8 stores for the events which a request with aliases settles.
 
-use crate::commands::Handler;
-use crate::tables::OrderSlot;
-use crate::{Inventory, Seq};
+use crate::commands::prelude::*;
 
 impl Inventory {
     /// Replaces the content hash of `command`, which has its item aliases resolved, with the hash `sent` of the request as it was sent.

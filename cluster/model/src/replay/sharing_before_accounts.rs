@@ -1,8 +1,7 @@
 //! How model versions 5 to 7 decide the amounts of refunds. Old log entries replay under these rules; `sharing` has the current ones.
 
+use crate::commands::prelude::*;
 use crate::commands::refunds::sharing::{PaymentShare, share_out, total_in};
-use crate::tables::Order;
-use crate::{Amount, Payment, Refusal};
 
 /// Decides the refunds for a cancellation or an edit, of which there is at least one. `ends_order` tells whether the order is left with
 /// no open and no fulfilled unit. The final payment is refunded first, and then the deposits, the newest first.

@@ -1,15 +1,14 @@
 //! How model versions 7 and 8 book a store's report of goods.
 
 use super::documents::Cover;
-use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::Conflict;
+use crate::commands::booking::lines::part_of;
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::{WASTE, plain_movement};
-use crate::commands::{Attribution, RowName, Step};
-use crate::tables::TrackedEvent;
 use crate::tables::recent::events::{EventKind, Report};
 use crate::tables::recent::keys::DerivedId;
 use crate::types::ledger::reversal::Document;
 use crate::wire::key::event_id;
-use crate::{Conflict, Inventory, Line, Reason, Refusal};
 
 impl Inventory {
     /// Books a new report, and tracks it if its booking may have to change. Model version 7 never revises a booking, so it tracks nothing.

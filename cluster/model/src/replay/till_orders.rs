@@ -3,14 +3,9 @@
 //! Staff may also report the hand-over itself, before or after they ring it up. The two reports then describe the same goods, so
 //! the later one is *paired* with the earlier one and books nothing.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::{map_of, set_of};
-use crate::commands::Step;
 use crate::commands::booking::lines::part_of;
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{EventKind, Report, Sender};
-use crate::tables::{IndexKey, OrderSlot, RowSlot, TrackedEvent};
-use crate::{Inventory, Line, OrderId, Reference, StoreId};
 
 /// The most reports of one order that a return or a void considers. It bounds their work.
 const MAX_PAIRED_REPORTS: usize = 256;

@@ -2,10 +2,10 @@
 
 use crate::commands::booking::originals::irreversible;
 use crate::commands::events::voids::VOIDED;
+use crate::commands::prelude::*;
 use crate::commands::reversals::reversal::OnReturned;
-use crate::commands::{Attribution, Step};
 use crate::wire::key::event_id;
-use crate::{Conflict, EventId, Inventory, Irreversible, Reason, ReasonCode, Refusal, StoreEvent};
+use crate::{Conflict, EventId, Irreversible, StoreEvent};
 
 impl Inventory {
     /// Reverses the event `voided` permanently: this void cannot be voided. Returns a conflict if the event's units have been returned.

@@ -41,7 +41,7 @@ impl Command {
         match properties.target {
             Target::Row(store, item) => [store.as_str(), item.as_str()].into_iter().for_each(&mut visit),
             Target::NewTransfer { item, from, to, .. } => {
-                [item.as_str(), from.as_str(), to.as_str()].into_iter().for_each(&mut visit)
+                [item.as_str(), from.as_str(), to.as_str()].into_iter().for_each(&mut visit);
             }
             Target::Store(store) => visit(store.as_str()),
             _ => {}

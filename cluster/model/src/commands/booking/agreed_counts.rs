@@ -7,10 +7,8 @@
 //! explains a correction, and an undo finds it among its run's movements.
 
 use super::live_row::LiveRow;
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::tables::agreements::AgreementPlace;
-use crate::tables::{RowSlot, Undo};
-use crate::{Cause, Inventory, MovementKind, UtcMillis};
 
 impl Inventory {
     /// Books the first agreement entry at or after `time`, because it absorbs a late fact of that time and the ledger must show why. Does

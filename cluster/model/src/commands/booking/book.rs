@@ -2,14 +2,11 @@
 
 use super::live_row::LiveRow;
 use super::step::{ArrivalChange, Crossing};
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
+use crate::tables::Row;
 use crate::tables::rows::extras::RowExtra;
-use crate::tables::{Row, RowSlot, Undo, signed};
 use crate::types::replies::detail::MovementExtension;
-use crate::{
-    Cause, Inventory, MAX_TOTAL, Movement, MovementDetail, MovementKind, ReasonCode, Record, Refusal, RowKey,
-    Seq, TaggedMovement,
-};
+use crate::{Movement, MovementDetail, TaggedMovement};
 
 /// The kind, quantity and cause of a movement.
 type Booking = (MovementKind, i64, Cause);

@@ -10,7 +10,8 @@ use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::lines::MergedLine;
-use crate::{Inventory, Line, SourcedLine, codec};
+use crate::commands::prelude::*;
+use crate::{SourcedLine, codec};
 
 /// If a merge has renamed an item of a request, the content hash of the request as it was sent. That is what a retry will have.
 pub type SentHash = Option<u64>;

@@ -4,12 +4,9 @@
 //! cancels it. For example, a count finds 7 at 10:00, and a sale of 3 from 09:00 arrives later: `Sold` 3 and `Counted` +3 leave 7.
 
 use super::live_row::LiveRow;
-use crate::commands::{Attribution, Step};
-use crate::tables::{RowSlot, Undo};
+use crate::commands::prelude::*;
 use crate::types::ledger::movement::ALREADY_COUNTED;
-use crate::{
-    Cause, CountTime, EventId, FactCause, Inventory, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis,
-};
+use crate::{CountTime, EventId, FactCause};
 
 impl Inventory {
     /// Dates the movements in `step.records[first..]` that changed on hand. A time in the future is replaced by the commit time.

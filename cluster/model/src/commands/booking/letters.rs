@@ -1,12 +1,9 @@
 //! Stores and removes dead letters. A caller sends some, and the rules raise others as notices.
 
-use crate::commands::{Decision, Step, Success};
+use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
 use crate::tables::registry::{DeadLetter, RegistryRecord};
-use crate::{
-    DeadLetterId, Direction, Inventory, LetterBody, LetterCause, LetterStatus, Outcome, Reason, Refusal,
-    StoreId,
-};
+use crate::{DeadLetterId, Direction, LetterBody, LetterCause, LetterStatus};
 
 pub struct NewLetter<'a> {
     pub id: DeadLetterId,

@@ -1,12 +1,9 @@
 //! Merges a command's lines by row and finds those rows.
 
-use std::collections::BTreeMap;
-
 use smallvec::SmallVec;
 
 use super::units::row_of;
-use crate::tables::RowSlot;
-use crate::{Inventory, Line, MAX_TOTAL, Quantity, Refusal, RowKey};
+use crate::commands::prelude::*;
 
 /// Up to this many lines, a linear scan finds duplicates faster than a sorted map.
 const LINEAR_SCAN_LINES: usize = 16;

@@ -1,6 +1,6 @@
 //! Brings the list indexes and the digest of orders up to date with the slots that have changed. Each entry and each restore ends with it.
 
-use crate::Inventory;
+use crate::commands::prelude::*;
 
 impl Inventory {
     /// Reindexes the changed records. The order matters: a changed hold marks its order as changed, and an order marks its oversold rows.

@@ -1,10 +1,8 @@
 //! [`LiveRow`] proves that a row exists, and booking requires one. A bare slot does not, because holds and transfers outlive removed rows.
 
 use super::terms::check_expected_version;
-use crate::commands::{Attribution, RowName, Step};
+use crate::commands::prelude::*;
 use crate::tables::rows::spread;
-use crate::tables::{RowSlot, Undo, signed};
-use crate::{Cause, Inventory, ItemId, MovementKind, Refusal, RowKey, StoreId};
 
 /// A row that has not been removed. Only this module can make one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,8 @@
 //! *Repoints* holds, orders and transfers from the row of a merged item to the row that replaces it. The merge itself repoints records with
 //! open units. Any other record may be archived by then, so it is repointed when a command next changes it.
 
-use crate::tables::{Hold, HoldLine, HoldSlot, Order, OrderSlot, RowSlot, Transfer, TransferSlot};
-use crate::{ArchiveId, Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
+use crate::commands::prelude::*;
+use crate::tables::Hold;
 
 /// A copy of a record, with its slot. An order goes with its current hold.
 #[derive(PartialEq)]

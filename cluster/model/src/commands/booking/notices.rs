@@ -1,12 +1,9 @@
 //! A *notice* is a dead letter that tells an operator about something that was booked and needs a decision.
 
 use super::letters::NewLetter;
-use crate::commands::Step;
+use crate::commands::prelude::*;
 use crate::types::stores::letter::POSSIBLE_DOUBLE_RECEIPT;
-use crate::{
-    CauseCode, DeadLetterId, Direction, Inventory, ItemId, LetterBody, LetterCause, LetterKind, Reason,
-    RowKey, StoreId, notice_id,
-};
+use crate::{CauseCode, DeadLetterId, Direction, LetterBody, LetterCause, LetterKind, notice_id};
 
 pub enum Notice {
     Raise { id: DeadLetterId, store: StoreId, cause: Box<LetterCause>, reason: Reason, body: LetterBody },

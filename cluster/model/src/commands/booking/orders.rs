@@ -1,15 +1,8 @@
 //! Changes an order and writes its events to the ledger.
 
-use std::collections::BTreeSet;
-
-use crate::collections::btree::set_of;
-use crate::commands::{Attribution, Content, Retry, Step, retry_or};
+use crate::OrderEvent;
+use crate::commands::prelude::*;
 use crate::tables::orders::OrderTags;
-use crate::tables::{HoldSlot, Order, OrderSlot, Undo};
-use crate::{
-    Inventory, ItemId, OrderEvent, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Payment, Record,
-    Refusal, StoreId,
-};
 
 impl Inventory {
     /// The slot of an order's hold.

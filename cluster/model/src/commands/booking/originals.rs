@@ -1,11 +1,9 @@
 //! Finds the current row of an *original*, an earlier movement that may be reversed. A merge may have moved its goods to another row.
 
 use super::live_row::LiveRow;
+use crate::Irreversible;
+use crate::commands::prelude::*;
 use crate::tables::recent::Class;
-use crate::tables::{IndexKey, RowSlot};
-use crate::{
-    ArchiveId, Inventory, Irreversible, MovementKind, OrderId, Original, Reference, Refusal, RowKey,
-};
 
 impl Inventory {
     /// The row on which to reverse `original`: its own, unless that was removed or recreated since, or else the row it was merged into.

@@ -1,11 +1,10 @@
 //! Writes and evicts *recent records*, the bounded history that late events need (`tables::recent`), and assigns movements to runs.
 
-use crate::commands::Step;
+use crate::RunId;
+use crate::commands::prelude::*;
 use crate::tables::recent::shares::Owner;
 use crate::tables::recent::typed::RecentWriter;
 use crate::tables::recent::{CROWDED_WINDOW_MS, Class};
-use crate::tables::{OrderSlot, RowSlot};
-use crate::{Inventory, Record, RunId, Seq, StoreId};
 
 /// The base limit on how many records of a class one entry forgets. Each request raises it by one.
 const FORGOTTEN_PER_ENTRY: usize = 256;

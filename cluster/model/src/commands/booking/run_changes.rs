@@ -1,6 +1,7 @@
 //! Records the row settings and catalog entries that a run, such as an import, replaces, so that undoing the run can restore them.
 
-use crate::{Inventory, ItemId, LetterBody, Recorded, RunChange, RunId, StoreId, codec};
+use crate::commands::prelude::*;
+use crate::{LetterBody, Recorded, RunChange, RunId, codec};
 
 impl Inventory {
     /// Captures the settings of an item's row in `store` before a command changes them. Without a store, it captures the catalog entry.

@@ -2,22 +2,18 @@
 //!
 //! Each mutation updates the digest and the undo log together with the record. Orders alone are hashed at the end of the entry.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::notices::Notice;
+use crate::commands::prelude::*;
 use crate::dedup::{DedupRecord, StoredOutcome};
 use crate::state::Body;
 use crate::tables::arrivals::Paperwork;
 use crate::tables::rows::Number;
 use crate::tables::transfers::ItemSums;
-use crate::tables::{DigestKind, Hold, HoldSlot, RowSlot, Transfer, TransferSlot, Undo};
+use crate::tables::{DigestKind, Hold};
 use crate::types::values::signal::StockLevel;
-use crate::{
-    Actor, ArchiveId, ArchivedRecord, Description, HoldKind, Inventory, ItemId, Movement, MovementDetail,
-    MovementKind, OrderEventKind, Original, QtyCounts, Reason, ReasonCode, Record, Reference, Refusal,
-    Reporter, Request, RowKey, Seq, StoreId, TransferStatus,
-};
+use crate::{ArchivedRecord, Description, Movement, MovementDetail, QtyCounts, Request};
 
 /// The context of the entry that is being applied, and its output so far.
 #[derive(Default)]

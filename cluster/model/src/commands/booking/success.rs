@@ -2,8 +2,7 @@
 //!
 //! It refers to the changed record by slot. `apply` builds the full [`Outcome`] only when it needs a reply.
 
-use crate::tables::{HoldSlot, OrderSlot, RowSlot, TransferSlot};
-use crate::{Inventory, Outcome, Refusal, Seq};
+use crate::commands::prelude::*;
 
 pub type Decision = Result<Success, Refusal>;
 

@@ -1,15 +1,9 @@
 //! The options of a request other than its lines. Commands on holds, orders and transfers share them.
 
-use std::collections::BTreeSet;
-
 use serde::Serialize;
 
-use crate::commands::content_hash;
-use crate::tables::{HoldSlot, RowSlot};
-use crate::{
-    ExpectedLine, HoldId, Inventory, Line, Metadata, OrderId, Reference, Refusal, Rerouting, RowKey,
-    UtcMillis,
-};
+use crate::commands::prelude::*;
+use crate::{ExpectedLine, Metadata, Rerouting};
 
 /// Whether a command asks for goods to move, or reports that they have.
 #[derive(Clone, Copy)]

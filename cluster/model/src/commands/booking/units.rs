@@ -1,9 +1,6 @@
 //! Quantities by row. Reports name rows by their keys, because a row may not exist yet, or may be merged later.
 
-use std::collections::BTreeMap;
-
-use crate::tables::{HoldLine, OrderSlot};
-use crate::{Inventory, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
+use crate::commands::prelude::*;
 
 /// A multiset: a quantity for each key. A key whose quantity is 0 is not stored.
 #[derive(Clone, PartialEq, Eq)]

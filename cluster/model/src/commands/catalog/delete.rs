@@ -1,8 +1,8 @@
 //! Deletes an item's catalog entry. Its rows stay.
 
 use crate::admission::work::{CODE, PAIR};
-use crate::commands::{Context, Decision, Handler, Scale, Step, Success, Work};
-use crate::{CatalogItem, CatalogRefusal, Inventory, ItemId, Outcome, Properties, Role, RunChange, Target};
+use crate::commands::prelude::*;
+use crate::{CatalogItem, CatalogRefusal, RunChange};
 
 pub struct DeleteItem<'a> {
     pub item: &'a ItemId,

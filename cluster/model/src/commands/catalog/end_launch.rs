@@ -1,8 +1,8 @@
 //! Ends an item's launch, and removes its counters over the following entries.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
+use crate::commands::prelude::*;
 use crate::tables::recent::Class;
-use crate::{Inventory, ItemId, Launch, MAX_ITEM_PARTS, Properties, Role, Target};
+use crate::{Launch, MAX_ITEM_PARTS};
 
 /// The most baskets from which one entry removes an ended launch. It takes well under a millisecond.
 const SWEPT_BASKETS_PER_ENTRY: usize = 256;

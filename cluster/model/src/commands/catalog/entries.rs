@@ -2,12 +2,9 @@
 //!
 //! Holds and orders have components and never kits, so changing a kit does not affect them.
 
-use crate::tables::RowSlot;
+use crate::commands::prelude::*;
 use crate::tables::catalog::EntryContent;
-use crate::{
-    CatalogItem, CatalogRefusal, Code, Inventory, ItemId, MAX_CATALOG_ITEMS, Policy, Quantity, Refusal,
-    TaggedItem, Unit,
-};
+use crate::{CatalogItem, CatalogRefusal, Code, MAX_CATALOG_ITEMS, Policy, TaggedItem, Unit};
 
 /// The most earlier meanings that one code or kit keeps. It allows several changes on each day of the default event window.
 const MAX_PAST_ENTRIES: usize = 64;

@@ -2,13 +2,10 @@
 //!
 //! Content hashes and fingerprints cover what the caller sent, so a retry is recognised whatever the catalog says by then.
 
+use crate::commands::prelude::*;
 use crate::state::components_of;
 use crate::tables::catalog::Components;
-use crate::tables::{OrderSlot, RowSlot};
-use crate::{
-    Identified, Inventory, ItemId, ItemRef, Line, OrderId, QtyCounts, QtyRule, Quantity, Refusal, StoreId,
-    UtcMillis,
-};
+use crate::{Identified, ItemRef, QtyCounts, QtyRule};
 
 impl Inventory {
     /// Resolves `qty` of an item or code, as of time `at`, to stocked items. For an `order`, a kit has the components it was ordered with.

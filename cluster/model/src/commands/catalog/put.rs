@@ -1,12 +1,10 @@
 //! Creates, replaces or patches an item's catalog entry.
 
-use std::collections::BTreeSet;
-
 use crate::admission::work::{CODE, DATED_COST, PAIR};
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
+use crate::commands::prelude::*;
 use crate::{
-    CatalogItem, CatalogRefusal, Effect, Inventory, ItemDetails, ItemId, ItemPatch, MAX_CATALOG_CODE_BYTES,
-    MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, Outcome, Properties, Role, RunChange, Target, Unit,
+    CatalogItem, CatalogRefusal, ItemDetails, ItemPatch, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS,
+    MAX_ITEM_PARTS, RunChange, Unit,
 };
 
 /// A field that is `None` stays unchanged.

@@ -1,7 +1,7 @@
 //! Begins an item's *launch*, a start time and a limit per owner, or changes those and keeps the counters. `holds::allowance` enforces it.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
-use crate::{Inventory, ItemId, Launch, MAX_ITEM_PARTS, Properties, Quantity, Role, Target, UtcMillis};
+use crate::commands::prelude::*;
+use crate::{Launch, MAX_ITEM_PARTS};
 
 pub struct SetLaunch<'a> {
     pub item: &'a ItemId,

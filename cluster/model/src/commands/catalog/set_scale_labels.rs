@@ -1,7 +1,7 @@
 //! Replaces the rules for parsing the barcodes that a store's scales print for weighed goods.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
-use crate::{CatalogRefusal, Inventory, MAX_SCALE_LABELS, Properties, Role, ScaleLabel, Target};
+use crate::commands::prelude::*;
+use crate::{CatalogRefusal, MAX_SCALE_LABELS, ScaleLabel};
 
 pub struct SetScaleLabels<'a> {
     pub rules: &'a [ScaleLabel],

@@ -3,14 +3,8 @@
 //! The catalog entry has the stop-sale, and each of the item's rows a copy of it. A reservation therefore needs no look-up in the
 //! catalog, and every store's feed gets a movement.
 
-use crate::commands::{
-    Attribution, Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work,
-};
-use crate::tables::RowSlot;
-use crate::{
-    Caps, Cause, Inventory, ItemId, MovementKind, Properties, Reason, ReasonCode, Role, RunChange, StopSale,
-    Target,
-};
+use crate::commands::prelude::*;
+use crate::{Caps, RunChange, StopSale};
 
 pub struct SetStopSale<'a> {
     pub item: &'a ItemId,

@@ -1,14 +1,8 @@
 //! Raises a notice when a store reports the sale of an item whose sale is stopped.
 
-use std::collections::BTreeMap;
-
-use crate::commands::Step;
-use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::tables::RowSlot;
-use crate::{
-    Cause, Inventory, ItemId, ItemRef, LetterCause, Movement, MovementKind, OrderId, Reason, Record, StoreId,
-    UtcMillis, notice_id,
-};
+use crate::commands::booking::notices::notice_cause;
+use crate::commands::prelude::*;
+use crate::{ItemRef, LetterCause, Movement, notice_id};
 
 /// The cause of the notice for a sale that was reported in spite of a stop-sale.
 pub const STOPPED_ITEM_SOLD: &str = "stopped_item_sold";

@@ -1,7 +1,6 @@
 //! The marker at the start of an atomic batch. `crate::apply::transaction` applies the batch.
 
-use crate::commands::{Context, Decision, Handler, Step};
-use crate::{Inventory, Properties, Refusal, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct BeginBatch;
 

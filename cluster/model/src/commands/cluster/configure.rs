@@ -1,7 +1,7 @@
 //! Changes replicated settings, all or none.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{Config, ConfigChange, Inventory, Outcome, Properties, Refusal, Setting, Target};
+use crate::commands::prelude::*;
+use crate::{Config, ConfigChange, Setting};
 
 pub struct Configure<'a> {
     /// The settings that are numbers.

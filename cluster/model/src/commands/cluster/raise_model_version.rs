@@ -1,8 +1,8 @@
 //! Switches to the rules of a later model version, and repairs what the earlier rules have left behind.
 
-use crate::commands::{Context, Decision, Handler, Retry, Step, Success, retry_if};
+use crate::commands::prelude::*;
 use crate::version::Rules;
-use crate::{Inventory, MODEL_VERSION, Outcome, Properties, Refusal, SHOP_FLOOR_VERSION, Target, VERSION_8};
+use crate::{MODEL_VERSION, SHOP_FLOOR_VERSION, VERSION_8};
 
 pub struct RaiseModelVersion {
     pub to: u32,

@@ -1,7 +1,6 @@
 //! A no-op whose log entry advances cluster time, so that holds expire. An entry's archive look-up is handled as a tick too.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, Step, Success};
-use crate::{Inventory, Properties, Target};
+use crate::commands::prelude::*;
 
 pub struct Tick;
 

@@ -1,7 +1,6 @@
 //! Deletes the oldest archived records. The leader proposes this once they are past their retention.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, Step, Success};
-use crate::{Inventory, Properties, Seq, Target};
+use crate::commands::prelude::*;
 
 pub struct TrimArchive {
     /// The oldest position to keep.

@@ -1,7 +1,6 @@
 //! Deletes the oldest ledger records on every member.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{Inventory, Outcome, Properties, Refusal, Seq, Target};
+use crate::commands::prelude::*;
 
 pub struct TrimLedger {
     /// The oldest record to keep.

@@ -1,12 +1,12 @@
 //! The command that reports a *fact*: a sale, a receipt or a count of one item that has already happened. `rows::facts` books it, unless it
 //! is for a kit, an order or a delivery.
 
-use crate::commands::booking::lines::{merge_lines, part_of};
+use crate::commands::booking::lines::part_of;
 use crate::commands::pairing::notices::notify_of_unknown_order;
-use crate::commands::{Attribution, Context, Decision, Handler, RowName, Step, Success};
+use crate::commands::prelude::*;
 use crate::tables::recent::events::EventKind;
 use crate::types::stores::fact::FactRef;
-use crate::{Conflict, CountBasis, FactKind, Inventory, Line, Properties, ReceiptKind, Refusal, Target};
+use crate::{Conflict, CountBasis, FactKind, ReceiptKind};
 
 pub struct ReportFact<'a> {
     pub fact: FactRef<'a>,

@@ -3,19 +3,12 @@
 //! When the document can take the units, the fact is *settled*: one command reverses the booking and repeats it on the document. Both are
 //! dated at the time of the fact, so on hand is unchanged, and the end state is as if the reports had arrived in order.
 
-use std::collections::BTreeSet;
-
-use crate::collections::btree::set_of;
 use crate::commands::pairing::file::DocumentSlot;
+use crate::commands::prelude::*;
 use crate::commands::reversals::tracking::MATCHED_REASON;
-use crate::commands::{Attribution, Sequel, Step, Subject};
 use crate::tables::recent::Class;
 use crate::tables::recent::events::{EventKind, Sender};
-use crate::tables::{IndexKey, TrackedEvent};
-use crate::{
-    ArchiveId, Cause, Conflict, Inventory, Movement, MovementKind, Original, Reason, ReasonCode, Record,
-    Reporter,
-};
+use crate::{Conflict, Movement};
 
 impl Inventory {
     /// Runs after a command, whose records are `step.records[first..]`, and settles the reports that waited for the documents it changed.

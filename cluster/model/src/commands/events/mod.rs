@@ -8,8 +8,8 @@ pub mod store_event;
 mod substitution;
 pub mod voids;
 
-use crate::commands::Sequel;
-use crate::{FactKind, Properties, ReceiptKind, Role, Target};
+use crate::commands::prelude::*;
+use crate::{FactKind, ReceiptKind};
 
 /// The properties of a command that reports a fact of this `kind`, whether it names an item or a code.
 const fn fact_properties(target: Target<'_>, kind: FactKind) -> Properties<'_> {

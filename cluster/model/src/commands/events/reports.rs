@@ -1,15 +1,12 @@
 //! Turns what a store has sent, or what the ledger has of it, into a [`Report`] that can be booked again later.
 
-use crate::commands::Attribution;
+use crate::commands::prelude::*;
 use crate::commands::reversals::tracking::standing_goods;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
 use crate::wire::key::event_id;
-use crate::{
-    Actor, Code, Event, EventId, FactKind, Inventory, ItemId, ItemRef, Line, MovementKind, Original,
-    Quantity, ReasonCode, ReceiptKind, Refusal, StatedCount, StoreEvent, StoreEventKind, StoreId,
-};
+use crate::{Code, Event, EventId, FactKind, ItemRef, ReceiptKind, StatedCount, StoreEvent, StoreEventKind};
 
 impl Report {
     pub fn new(store: &StoreId, event: Option<&Event>, by: Attribution<'_>, what: EventKind) -> Self {

@@ -3,17 +3,11 @@
 
 use crate::admission::work::SCANNED;
 use crate::commands::booking::originals::irreversible;
+use crate::commands::prelude::*;
 use crate::commands::reversals::reversal::OnReturned;
-use crate::commands::{
-    Context, Decision, Handler, InScope, Retry, Scale, Sequel, Step, Success, Work, content_hash,
-};
-use crate::tables::Order;
 use crate::types::ledger::reversal::Document;
 use crate::wire::key::reversal_id;
-use crate::{
-    Inventory, Irreversible, MovementKind, Properties, Refusal, ReversalLookup, Reverse, Role, ScopeCheck,
-    Target,
-};
+use crate::{Irreversible, ReversalLookup, Reverse};
 
 pub struct ReverseMovement<'a> {
     pub request: &'a Reverse,

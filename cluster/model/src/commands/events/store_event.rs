@@ -2,17 +2,13 @@
 //! are booked as plain movements, and the response reports a conflict.
 
 use super::reports::scanned_fact;
-use crate::commands::booking::lines::{MergedLine, merge_lines};
 use crate::commands::pairing::events::EventResult;
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::plain_movement;
-use crate::commands::{Context, Decision, Handler, OutcomeRef, Scale, Sequel, Step, Success, Work};
 use crate::tables::recent::events::Report;
 use crate::tables::recent::keys::DerivedId;
 use crate::wire::key::event_id;
-use crate::{
-    Booked, Conflict, FactKind, Inventory, ItemRef, Line, MovementKind, Original, Outcome, Properties,
-    Refusal, ReversalLookup, Role, RowKey, Seq, StoreEvent, StoreEventKind, Target,
-};
+use crate::{Booked, Conflict, FactKind, ItemRef, ReversalLookup, StoreEvent, StoreEventKind};
 
 pub struct BookEvent<'a> {
     pub event: &'a StoreEvent,

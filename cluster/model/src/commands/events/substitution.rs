@@ -4,18 +4,14 @@
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::commands::booking::lines::part_of;
-use crate::commands::booking::units::{Units, row_of};
 use crate::commands::pairing::booking::moved::Move;
 use crate::commands::pairing::file::DocumentSlot;
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
-use crate::commands::{Conditions, Step, Terms, content_hash};
-use crate::tables::OrderSlot;
 use crate::tables::orders::rare::Substitution;
 use crate::tables::recent::events::Report;
 use crate::tables::reports::{Act, FiledReport};
-use crate::{
-    EditId, HoldId, Inventory, ItemId, Line, Metadata, OrderId, Quantity, Reason, RowKey, WEIGHED, codec,
-};
+use crate::{EditId, Metadata, WEIGHED, codec};
 
 /// The default reason of a substitution. Reports and plans read it as a sign that the ordered goods were out of stock.
 const SUBSTITUTE: &str = "substitute";

@@ -4,19 +4,17 @@
 //! Voids form a *chain*. If V1 voids sale S, then S is reversed. If V2 then voids V1, S loses its only void and is *reinstated*.
 
 use super::reports::scanned_fact;
-use crate::commands::booking::notices::{Notice, notice_cause};
+use crate::commands::booking::notices::notice_cause;
 use crate::commands::booking::originals::irreversible;
+use crate::commands::prelude::*;
 use crate::commands::reversals::tracking::MATCHED;
-use crate::commands::{Attribution, Step};
 use crate::dedup::StoredOutcome;
-use crate::tables::TrackedEvent;
 use crate::tables::recent::events::{EventKind, MAX_VOID_CHAIN, Report};
 use crate::types::stores::fact::FactRef;
 use crate::wire::key::{event_id, reversal_id};
 use crate::{
-    Actor, ArchiveId, Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Inventory, Irreversible,
-    MovementKind, Original, Reason, ReasonCode, Refusal, ReversalLookup, Seq, StoreEvent, StoreEventKind,
-    StoreId,
+    Conflict, DeadLetterId, Event, EventId, FactCause, FactKind, Irreversible, ReversalLookup, StoreEvent,
+    StoreEventKind,
 };
 
 /// The reason of a void that states none.

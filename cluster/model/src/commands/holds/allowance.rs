@@ -13,17 +13,13 @@
 //! A hold has a kit's components and not the kit. So a request's lines say how many kits it adds, and they are given back once the
 //! basket lacks the components for them.
 
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::MergedLine;
-use crate::commands::{Step, Terms};
+use crate::commands::prelude::*;
 use crate::tables::catalog::Components;
 use crate::tables::recent::Class;
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::recent::launches::{LaunchBasket, LaunchUnits};
-use crate::tables::{HoldLine, HoldSlot, RowSlot, signed};
 use crate::{
-    HoldKind, Inventory, ItemId, Launch, LaunchCause, LaunchRefusal, Line, MAX_LAUNCH_OWNERS, MAX_TOTAL,
-    Owner, Quantity, Refusal, Source, SourcedLine, UnsourcedLine,
+    Launch, LaunchCause, LaunchRefusal, MAX_LAUNCH_OWNERS, Owner, Source, SourcedLine, UnsourcedLine,
 };
 
 /// The record that a basket gets if its command succeeds.

@@ -4,9 +4,9 @@ use std::cell::OnceCell;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
-use crate::commands::{LineOrder, SentHash, Terms};
-use crate::{HoldId, ItemId, Line, OrderId, Owner, Refusal, SourcedLine};
+use crate::commands::booking::lines::LineVec;
+use crate::commands::prelude::*;
+use crate::{Owner, SourcedLine};
 
 /// The lines that a command applies to, each with a store. `None` means everything that the hold reserves.
 pub struct Part<'a> {

@@ -1,18 +1,10 @@
 //! Takes units off sale in a *block*: a hold without a deadline, for goods that are damaged, quarantined or recalled.
 
-use crate::commands::booking::book::out_of_range;
-use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::{
-    Attribution, Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Step, Success, Work,
-    content_hash,
-};
+use crate::ClusterTime;
+use crate::commands::prelude::*;
+use crate::tables::Hold;
 use crate::tables::holds::BlockReason;
 use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{Hold, HoldLine, HoldSlot, RowSlot, Undo, signed};
-use crate::{
-    Cause, ClusterTime, Effect, HoldId, HoldKind, Inventory, Line, MAX_TOTAL, MovementKind, Properties,
-    Reason, Reference, Refusal, Role, Target,
-};
 
 pub struct Block<'a> {
     pub hold: HoldId,

@@ -1,19 +1,14 @@
 //! Decides how much of each line a new hold is granted, and reserves it. A *claim* is one requested line while that is decided.
 
-use std::collections::BTreeMap;
-
 use super::allowance::{Excess, LaunchPlan, refused};
 use super::basket::{Basket, HoldRequest};
 use super::deadlines::NewDeadline;
 use super::kits::ForcedRows;
-use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
-use crate::commands::{Attribution, Step, Terms};
+use crate::commands::booking::lines::LineVec;
+use crate::commands::prelude::*;
 use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{Hold, HoldLine, HoldSlot, Row, RowSlot, signed};
-use crate::{
-    Cause, ClusterTime, HoldKind, Inventory, MAX_TOTAL, MovementKind, OrderId, Reference, Refusal, ShortLine,
-    StoreId,
-};
+use crate::tables::{Hold, Row};
+use crate::{ClusterTime, ShortLine};
 
 /// A requested line, its row and the quantity that it is granted.
 pub struct Claim {

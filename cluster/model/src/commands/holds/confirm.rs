@@ -1,11 +1,7 @@
 //! Sells stock that a cart has reserved.
 
-use std::collections::BTreeMap;
-
 use super::basket::Part;
-use crate::commands::{Context, Decision, Handler, Retry, Step, Taking};
-use crate::tables::EndedBy;
-use crate::{HoldId, HoldKind, Inventory, Properties, Refusal, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct Confirm<'a> {
     pub hold: HoldId,

@@ -1,9 +1,9 @@
 //! Decides the deadline of a new hold, and changes that of an open one.
 
 use super::basket::{Expiry, HoldRequest};
-use crate::commands::{Attribution, Step};
-use crate::tables::{Hold, HoldSlot, RowSlot, signed};
-use crate::{Cause, ClusterTime, Inventory, MovementKind};
+use crate::ClusterTime;
+use crate::commands::prelude::*;
+use crate::tables::Hold;
 
 #[derive(Clone, Copy)]
 pub struct NewDeadline {

@@ -1,18 +1,9 @@
 //! Sells, releases and reacquires the units of a hold, for the commands on holds and on orders.
 
-use std::collections::BTreeMap;
-
 use super::basket::Part;
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::MergedLine;
-use crate::commands::{
-    Attribution, Content, Decision, Retry, Step, Subject, Success, Taking, Timing, retry_if, retry_or,
-};
-use crate::tables::{EndedBy, Hold, HoldLine, HoldSlot, RowSlot, signed};
-use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Inventory, MAX_TOTAL, MovementKind, OrderId, ReasonCode, Refusal,
-    ShortLine,
-};
+use crate::commands::prelude::*;
+use crate::tables::Hold;
+use crate::{ClusterTime, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.
 pub struct LinePart {

@@ -1,11 +1,8 @@
 //! Expires holds at their deadline. `apply` expires a bounded number at the start of each entry. A command also expires the overdue
 //! holds that it refers to or whose stock it needs.
 
-use crate::commands::{Attribution, Step};
-use crate::tables::{EndedBy, HoldSlot, OrderSlot, Row, RowSlot, signed};
-use crate::{
-    Cause, HoldId, HoldKind, Inventory, MovementKind, OrderEventKind, OrderId, OrderStatus, Refusal,
-};
+use crate::commands::prelude::*;
+use crate::tables::Row;
 
 /// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
 const SWEPT_RECORDS_PER_ENTRY: usize = 5000;

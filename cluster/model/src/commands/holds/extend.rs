@@ -1,7 +1,6 @@
 //! Moves a hold's deadline to `ttl_ms` from now, unless it is later already.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{HoldId, HoldKind, Inventory, Properties, Refusal, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct ExtendHold {
     pub hold: HoldId,

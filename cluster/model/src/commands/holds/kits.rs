@@ -3,14 +3,10 @@
 //! A *loose set* is a kit's worth of components that were ordered separately. A cart with 1 tea set of (1 pot, 2 cups), plus 1 pot and 2
 //! cups on their own, has 1 kit and 1 loose set. A stop-sale of the kit does not affect loose sets.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::basket::Basket;
-use crate::collections::btree::map_of;
-use crate::commands::Terms;
-use crate::tables::HoldSlot;
+use crate::commands::prelude::*;
 use crate::tables::catalog::Components;
-use crate::{HoldId, Inventory, ItemId, Line, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreId};
+use crate::{ShortLine, Source, SourcedLine};
 
 #[derive(Default)]
 pub struct ForcedRows(BTreeMap<StoreId, BTreeSet<ItemId>>);

@@ -3,15 +3,10 @@
 //! A row's `preordered` is the number of promised units that depend on deliveries. It never exceeds the row's shortage or its dated
 //! incoming units. When a pre-order ends, its share of a delivery does not pass to holds that expect goods from the shelf.
 
-use std::collections::BTreeMap;
-
 use super::ending::LinePart;
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::MergedLine;
-use crate::commands::{Attribution, Step, Terms};
+use crate::ShortLine;
+use crate::commands::prelude::*;
 use crate::tables::holds::HoldSortKey;
-use crate::tables::{HoldLine, HoldSlot, RowSlot, TransferSlot, signed};
-use crate::{Cause, HoldId, HoldKind, Inventory, MovementKind, Record, Refusal, ShortLine};
 
 impl Inventory {
     /// The units due on a row between now and the request's `accept_until`. It is 0 without that date, and for an immediate order.

@@ -1,9 +1,7 @@
 //! Makes stock that a cart has reserved available again.
 
 use super::basket::Part;
-use crate::commands::{Context, Decision, Handler, Retry, Step};
-use crate::tables::EndedBy;
-use crate::{HoldId, HoldKind, Inventory, Properties, Reason, Refusal, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct Release<'a> {
     pub hold: HoldId,

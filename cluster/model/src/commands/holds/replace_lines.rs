@@ -1,18 +1,10 @@
 //! Atomically replaces the lines of a cart. The cart keeps its id and its deadline, and its own units count as available to it.
 
-use std::collections::BTreeMap;
-
 use super::allowance::Excess;
 use super::claims::Claim;
-use crate::collections::btree::map_of;
-use crate::commands::booking::book::out_of_range;
-use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
-use crate::commands::{Attribution, Context, Decision, Handler, Scale, Step, Success, Terms, Work};
-use crate::tables::{HoldLine, HoldSlot, RowSlot};
-use crate::{
-    Effect, HoldId, HoldKind, Inventory, ItemId, MAX_TOTAL, MovementKind, Properties, Reason, ReasonCode,
-    Refusal, Role, Seq, SourcedLine, Target,
-};
+use crate::SourcedLine;
+use crate::commands::booking::lines::LineVec;
+use crate::commands::prelude::*;
 
 /// The reason on the movements that release a hold's replaced lines.
 const LINES_REPLACED: &str = "the hold's lines were replaced";

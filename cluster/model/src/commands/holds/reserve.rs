@@ -1,11 +1,7 @@
 //! Reserves stock in a new hold.
 
 use super::basket::{Basket, HoldRequest};
-use crate::commands::{
-    Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Sequel, Step, Success, Work,
-    content_hash,
-};
-use crate::{Effect, Inventory, Properties, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct Reserve<'a> {
     pub request: HoldRequest<'a>,

@@ -9,12 +9,9 @@
 //! Say that two carts have one lamp each, and a till sells one of the two lamps. Both carts can check out. The first payment takes the
 //! last lamp, and only then is the other line short.
 
-use std::collections::BTreeMap;
-
 use super::kits::ForcedRows;
-use crate::commands::Terms;
-use crate::tables::{HoldSlot, RowSlot, signed};
-use crate::{HoldKind, Inventory, Refusal, ShortLine, TradingState};
+use crate::commands::prelude::*;
+use crate::{ShortLine, TradingState};
 
 #[derive(Clone, Copy)]
 pub struct Shortage {

@@ -2,13 +2,8 @@
 
 use super::basket::Part;
 use super::ending::LinePart;
-use crate::commands::booking::lines::MergedLine;
-use crate::commands::{Attribution, Conditions, Context, Decision, Handler, Retry, Step, Success, Timing};
-use crate::tables::{EndedBy, HoldSlot, signed};
-use crate::{
-    HoldId, HoldKind, Inventory, MovementKind, Properties, Reason, Reference, Refusal, Role, ShortLine,
-    Target,
-};
+use crate::ShortLine;
+use crate::commands::prelude::*;
 
 pub struct Unblock<'a> {
     pub hold: HoldId,

@@ -1,8 +1,8 @@
 //! Creates an API key.
 
 use crate::admission::work::PAIR;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work, retry_if};
-use crate::{Actor, Inventory, MAX_KEY_STORES, Outcome, Properties, Roles, SecretHash, StoreId, Target};
+use crate::commands::prelude::*;
+use crate::{MAX_KEY_STORES, Roles, SecretHash};
 
 pub struct CreateKey<'a> {
     pub name: &'a Actor,

@@ -1,7 +1,7 @@
 //! Enrols a device. The enrolment is stored as an API key that cannot authenticate, with a one-time code that `redeem` exchanges.
 
-use crate::commands::{Context, Decision, Handler, Step};
-use crate::{Actor, Inventory, Properties, Roles, SecretHash, StoreId, Target};
+use crate::commands::prelude::*;
+use crate::{Roles, SecretHash};
 
 pub struct Enrol<'a> {
     pub name: &'a Actor,

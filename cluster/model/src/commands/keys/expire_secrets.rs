@@ -1,7 +1,7 @@
 //! Expires an API key's older secrets immediately, which ends the overlap of a rotation. The newest secret always stays valid.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
-use crate::{Actor, Inventory, MAX_KEY_STORES, Properties, Refusal, Target};
+use crate::MAX_KEY_STORES;
+use crate::commands::prelude::*;
 
 pub struct ExpireSecrets<'a> {
     pub name: &'a Actor,

@@ -7,9 +7,9 @@ pub mod redeem;
 pub mod revoke;
 pub mod rotate;
 
-use crate::commands::{Decision, Success};
+use crate::commands::prelude::*;
 use crate::tables::api_keys::{ApiKey, TaggedKey};
-use crate::{Actor, Inventory, MAX_KEY_STORES, Outcome, Refusal, Roles, SecretHash, StoreId};
+use crate::{MAX_KEY_STORES, Roles, SecretHash};
 
 impl Inventory {
     /// The key of this name, unless it is an enrolment that has not been redeemed.

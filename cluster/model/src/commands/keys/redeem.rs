@@ -1,7 +1,7 @@
 //! Exchanges the code of an enrolment for the device's API key.
 
-use crate::commands::{Context, Decision, Handler, Retry, Step, retry_if};
-use crate::{Actor, ENROLMENT_TTL_MS, Inventory, Outcome, Properties, Refusal, RoleName, SecretHash, Target};
+use crate::commands::prelude::*;
+use crate::{ENROLMENT_TTL_MS, RoleName, SecretHash};
 
 pub struct Redeem<'a> {
     pub name: &'a Actor,

@@ -1,7 +1,6 @@
 //! Revokes an API key.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{Actor, Inventory, Outcome, Properties, Refusal, Target};
+use crate::commands::prelude::*;
 
 pub struct RevokeKey<'a> {
     pub name: &'a Actor,

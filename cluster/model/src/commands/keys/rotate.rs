@@ -1,13 +1,8 @@
 //! Gives an API key a new secret. The key keeps its name, and with it its idempotency keys.
 
-use crate::commands::{
-    Context, Decision, Handler, OutcomeRef, RESERVATION, Retry, Scale, Step, Success, Work, retry_if,
-};
+use crate::commands::prelude::*;
 use crate::tables::api_keys::ApiKey;
-use crate::{
-    Actor, Inventory, KeySecret, MAX_KEY_SECRETS, MAX_KEY_STORES, MAX_OVERLAP_MS, Properties, Refusal,
-    SecretHash, Target,
-};
+use crate::{KeySecret, MAX_KEY_SECRETS, MAX_KEY_STORES, MAX_OVERLAP_MS, SecretHash};
 
 pub struct RotateKey<'a> {
     pub name: &'a Actor,

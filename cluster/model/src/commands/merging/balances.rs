@@ -4,8 +4,9 @@
 //! stock) already includes the old row's goods. The state has no ledger from which to add what has moved under the old id since then. A
 //! merge cannot be undone, so `Keep` is refused in case of doubt.
 
-use crate::tables::{Row, RowSlot, signed};
-use crate::{CountTime, Inventory, ItemId, Merge, MergeBalances, MergePreview, Refusal, Seq, UtcMillis};
+use crate::commands::prelude::*;
+use crate::tables::Row;
+use crate::{CountTime, Merge, MergeBalances, MergePreview};
 
 impl Inventory {
     /// What merging `item` into `into` would do in each store that has a row of `item`, in the order of the stores' ids.

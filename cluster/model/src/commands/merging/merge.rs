@@ -1,11 +1,8 @@
 //! Applies one step of a merge: makes the item an alias of its target, and moves as many of its rows as one log entry allows.
 
-use crate::commands::{
-    Context, Decision, Handler, OutcomeRef, RESERVATION, Retry, Scale, Sequel, Step, Success, Work, retry_if,
-};
+use crate::commands::prelude::*;
 use crate::{
-    CatalogItem, CatalogRefusal, Effect, Inventory, ItemId, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-    MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeRefusal, Properties, Quantity, Refusal, Role, Target,
+    CatalogItem, CatalogRefusal, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, MAX_MERGED_RECORDS, Merge, MergeRefusal,
 };
 
 /// The most kits that one step changes. Each can have 64 codes and 64 components to index again.

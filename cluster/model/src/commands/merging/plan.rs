@@ -1,13 +1,9 @@
 //! Finds what is open on each row of a merged item. It checks every store, so that a merge that cannot finish does not start.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::map_of;
-use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
+use crate::commands::prelude::*;
 use crate::tables::holds::HoldSortKey;
-use crate::tables::{HoldSlot, IndexKey, RowSlot, TransferSlot};
-use crate::{Inventory, MAX_MERGED_RECORDS, MAX_TOTAL, Merge, MergeBalances, MergeRefusal, Refusal, RowKey};
+use crate::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergeRefusal};
 
 /// Changing a hold or an order hashes all of its lines. This many lines cost as much as moving one record.
 const LINES_PER_RECORD: usize = 8;

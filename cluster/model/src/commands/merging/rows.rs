@@ -3,15 +3,12 @@
 
 use super::plan::PlannedRow;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::{Attribution, RowName, Step};
+use crate::commands::prelude::*;
+use crate::tables::Row;
 use crate::tables::orders::RowPlace;
 use crate::tables::recent::typed::MergedRow;
 use crate::tables::rows::extras::RowExtra;
-use crate::tables::{HoldSlot, Row, RowSlot, TransferSlot, signed};
-use crate::{
-    Cause, CountTime, HoldKind, Inventory, MergeBalances, MovementKind, OrderEventKind, Policy, Reason,
-    ReasonCode, RowKey, Seq,
-};
+use crate::{CountTime, MergeBalances, Policy};
 
 /// The most merged rows that a target row remembers, so that a receipt can find their ended deliveries.
 const MAX_MERGED_ROWS: usize = 4;

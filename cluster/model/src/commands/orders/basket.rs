@@ -1,12 +1,9 @@
 //! Compares two baskets by their total quantity of each stocked item. Kits count as their components, and stores are ignored.
 
-use std::collections::BTreeMap;
-
 use crate::commands::holds::basket::{Basket, HoldRequest};
-use crate::commands::{Content, LineOrder, SentHash, content_hash};
-use crate::tables::HoldSlot;
+use crate::commands::prelude::*;
 use crate::tables::catalog::Components;
-use crate::{ChangedTotal, ExpectedLine, HoldId, Inventory, ItemId, OrderId, Refusal};
+use crate::{ChangedTotal, ExpectedLine};
 
 /// A stocked item and a quantity of it. A list may name the same item more than once.
 type Units = (ItemId, u128);

@@ -1,17 +1,9 @@
 //! Cancels an unpaid order, or open units of a committed one.
 
 use crate::admission::work::{COMPARISON, LISTED};
+use crate::commands::prelude::*;
 use crate::commands::refunds::charge_back::new_chargebacks;
-use crate::commands::{
-    Conditions, Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, SentHash, Step,
-    Success, Work, content_hash, retry_if,
-};
-use crate::tables::{Order, OrderSlot};
 use crate::version::Rules;
-use crate::{
-    Amount, Inventory, Line, OrderId, OrderPart, OrderStatus, PaymentId, Properties, Reason, RefundId, Role,
-    ScopeCheck, Target,
-};
 
 #[derive(Clone, Copy)]
 pub struct Cancel<'a> {

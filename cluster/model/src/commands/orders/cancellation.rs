@@ -1,16 +1,12 @@
 //! Plans and applies a cancellation. Planning only reads the state and may refuse. Applying a plan cannot fail.
 
 use super::cancel::{Cancel, Unrefunded};
-use crate::commands::booking::lines::{LineVec, MergedLine, merge_lines};
+use crate::commands::booking::lines::LineVec;
+use crate::commands::prelude::*;
 use crate::commands::refunds::charge_back::new_chargebacks;
 use crate::commands::refunds::records::{NewRefund, unused_refund_id};
 use crate::commands::refunds::sharing::{Extent, RefundPlan, share_amount, share_lines};
-use crate::commands::{Attribution, Conditions, Step, content_hash};
-use crate::tables::{EndedBy, Order, OrderSlot};
-use crate::{
-    Cancellation, HoldStatus, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus,
-    Owed, PaymentId, RefundId, Refusal, Seq,
-};
+use crate::{Cancellation, HoldStatus};
 use std::borrow::Cow;
 
 /// A cancellation that can no longer be refused.

@@ -1,19 +1,10 @@
 //! Edits an order: substitutes, adds or removes open units in one step, with an optional refund.
 
-use std::collections::BTreeMap;
-
 use crate::commands::holds::allowance::Excess;
+use crate::commands::prelude::*;
 use crate::commands::refunds::records::{NewRefund, unused_refund_id};
 use crate::commands::refunds::sharing::share_amount;
-use crate::commands::{
-    Attribution, Conditions, Content, Context, Decision, Handler, LineOrder, Retry, Scale, SentHash, Step,
-    Success, Terms, Work, content_hash,
-};
-use crate::tables::{HoldLine, Order, OrderSlot, RowSlot};
-use crate::{
-    Edit, EditId, EditRequest, Effect, Inventory, Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart,
-    Properties, RefundId, Refusal, Role, Target, WEIGHED,
-};
+use crate::{Edit, EditId, EditRequest, WEIGHED};
 
 pub struct EditOrder<'a> {
     pub order: OrderId,

@@ -1,7 +1,6 @@
 //! Moves an unpaid order's deadline to `ttl_ms` from now, unless it is later already.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{Inventory, OrderId, Properties, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct ExtendOrder {
     pub order: OrderId,

@@ -2,15 +2,8 @@
 //!
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled.
 
-use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::{
-    Attribution, Conditions, Content, Decision, LineOrder, SentHash, Step, Success, Taking, content_hash,
-};
-use crate::tables::{HoldSlot, OrderSlot, RowSlot, signed};
-use crate::{
-    Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Inventory, Line, MAX_RECORDED_LINES,
-    MovementKind, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Quantity, Refusal, RowKey, Seq,
-};
+use crate::commands::prelude::*;
+use crate::{Fulfillment, FulfillmentId, HoldStatus, MAX_RECORDED_LINES};
 
 impl Inventory {
     /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.

@@ -1,20 +1,11 @@
 //! Replaces an order's hold when its lines change. Each set of lines has its own hold id, so a payment can name what the buyer saw.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::collections::btree::{map_of, set_of};
-use crate::commands::booking::lines::merge_lines;
-use crate::commands::booking::units::Units;
 use crate::commands::holds::basket::HoldRequest;
 use crate::commands::holds::claims::Claim;
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::{Attribution, Conditions, Content, Decision, Step, Success, Terms, content_hash};
+use crate::commands::prelude::*;
 use crate::tables::orders::Replacement;
-use crate::tables::{EndedBy, HoldLine, HoldSlot, OrderSlot, RowSlot};
-use crate::{
-    Cause, HoldId, Inventory, ItemId, Line, MAX_RECORDED_LINES, Movement, MovementKind, OrderEventKind,
-    Reason, ReasonCode, Record, Refusal, RowKey, Seq, ShortLine, SourcedLine,
-};
+use crate::{MAX_RECORDED_LINES, Movement, ShortLine, SourcedLine};
 
 /// The reason on the movements that release an order's replaced lines.
 const LINES_REPLACED: &str = "the order's lines were replaced";

@@ -1,17 +1,7 @@
 //! Records which open units of an order are set aside, and which stores have all of theirs ready. No balance changes.
 
-use std::collections::BTreeMap;
-
 use crate::admission::work::LISTED;
-use crate::commands::booking::lines::merge_lines;
-use crate::commands::{
-    Attribution, Conditions, Context, Decision, Handler, InScope, Scale, Step, Success, Work,
-};
-use crate::tables::{OrderSlot, RowSlot};
-use crate::{
-    Inventory, Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart, Properties, Refusal, Role, RowKey,
-    ScopeCheck, Seq, StoreId, Target,
-};
+use crate::commands::prelude::*;
 
 /// A quantity for each row.
 type Units = BTreeMap<RowSlot, u64>;

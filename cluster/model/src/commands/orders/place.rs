@@ -5,16 +5,9 @@ use crate::commands::booking::terms::GoodsChecks;
 use crate::commands::holds::allowance::LaunchPlan;
 use crate::commands::holds::basket::{Basket, Expiry, HoldRequest};
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::{
-    Attribution, Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, SentHash, Step,
-    Subject, Success, Terms, Work, content_hash, retry_if, retry_or,
-};
+use crate::commands::prelude::*;
 use crate::tables::orders::{OrderExtension, OrderTags};
-use crate::tables::{HoldLine, HoldSlot, Order, OrderSlot, Undo};
-use crate::{
-    ArchiveId, Effect, FulfillmentMode, Inventory, OrderDetail, OrderEventKind, OrderId, OrderStatus,
-    Properties, Reference, Refusal, Role, ScopeCheck, Target,
-};
+use crate::{FulfillmentMode, OrderDetail};
 
 pub struct PlaceOrder<'a> {
     pub id: OrderId,

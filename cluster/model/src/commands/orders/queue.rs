@@ -1,11 +1,7 @@
 //! Each row serves its orders first come, first served. An order's *place* in that queue is the sequence number of its claim.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::map_of;
+use crate::commands::prelude::*;
 use crate::tables::orders::RowPlace;
-use crate::tables::{OrderSlot, RowSlot};
-use crate::{HoldId, Inventory};
 
 impl Inventory {
     /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.

@@ -3,14 +3,7 @@
 use super::basket::{NewLines, compare_totals};
 use crate::commands::holds::allowance::Excess;
 use crate::commands::holds::basket::Basket;
-use crate::commands::{
-    Conditions, Content, Context, Decision, Handler, LineOrder, Retry, Scale, Step, Success, Work,
-};
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Effect, HoldId, Inventory, ItemId, OrderEventKind, OrderId, OrderStatus, Properties, Refusal, Role, Seq,
-    Target,
-};
+use crate::commands::prelude::*;
 
 pub struct ReplaceOrderLines<'a> {
     pub order: OrderId,

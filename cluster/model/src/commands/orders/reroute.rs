@@ -1,9 +1,7 @@
 //! Moves an order's unpicked units from oversold rows to other stores of its group. If none can move, it changes nothing.
 
 use crate::admission::work::PAIR;
-use crate::commands::{Context, Decision, Handler, InScope, Retry, Scale, Step, Success, Terms, Work};
-use crate::tables::Order;
-use crate::{ArchiveId, Effect, HoldId, Inventory, OrderId, Properties, Role, ScopeCheck, Seq, Target};
+use crate::commands::prelude::*;
 
 pub struct Reroute<'a> {
     pub order: OrderId,

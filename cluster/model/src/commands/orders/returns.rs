@@ -1,19 +1,7 @@
 //! Books the return of units that have left with an order, whether at payment or in a fulfillment.
 
-use std::collections::BTreeMap;
-
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::{MergedLine, merge_lines};
-use crate::commands::booking::units::Units;
-use crate::commands::{
-    Attribution, Content, Decision, LineOrder, RowName, SentHash, Step, Success, content_hash,
-};
-use crate::tables::{OrderSlot, RowSlot, signed};
-use crate::{
-    Cause, FactCause, HoldId, Inventory, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail,
-    OrderEventKind, OrderPart, OrderStatus, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
-    StoreId,
-};
+use crate::commands::prelude::*;
+use crate::{FactCause, MAX_RECORDED_LINES, ReceiptKind, Return, ReturnRequest};
 
 /// The default reason on the block that keeps returned units off sale.
 const RETURNED_UNSELLABLE: &str = "returned unsellable";

@@ -3,10 +3,7 @@
 //! The hand-over is booked as a plain sale. The order stops reserving these *sold units*, and its line shows them as confirmed. A payment
 //! briefly reserves them again, so that the order can take the sale over. Without a payment, the order ends like any unpaid order.
 
-use crate::commands::booking::units::Units;
-use crate::commands::{Attribution, Step};
-use crate::tables::{OrderSlot, signed};
-use crate::{HoldKind, Inventory, MovementKind, OrderStatus, Reason, Refusal};
+use crate::commands::prelude::*;
 
 impl Inventory {
     /// Makes an unpaid order reserve all of its units except the `sold` ones: a line of 3 reserves 2 if 1 is sold, and 3 if none is.

@@ -2,9 +2,8 @@
 
 use super::cancellation::CancelEffect;
 use crate::commands::booking::lines::part_of;
-use crate::tables::OrderSlot;
+use crate::commands::prelude::*;
 use crate::tables::orders::rare::Substitution;
-use crate::{Inventory, Line};
 
 impl Inventory {
     /// Stores the paid-for goods of a cancellation's substitutes as the lines of its refund. An item's substitutes are cancelled first.

@@ -3,15 +3,12 @@
 //!
 //! [`shortage`]: crate::commands::holds::shortage
 
-use std::collections::BTreeMap;
-
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::commands::holds::shortage::Shortage;
-use crate::commands::{Attribution, Step, Terms};
+use crate::commands::prelude::*;
 use crate::state::orders::movable::{MovableUnits, Units};
-use crate::tables::{HoldSlot, OrderSlot, RowSlot};
-use crate::{HoldId, Inventory, MAX_TOTAL, Metadata, OrderId, Reference, Refusal, Rerouting, codec};
+use crate::{Metadata, Rerouting, codec};
 
 impl Inventory {
     /// Refuses a cart with short lines that the new order's group cannot supply. It moves nothing, because that would change the hold

@@ -8,16 +8,13 @@
 
 use std::mem::replace;
 
-use crate::collections::btree::map_of;
-use crate::commands::booking::units::{line_of, row_of};
+use crate::Fulfillment;
+use crate::commands::booking::units::line_of;
+use crate::commands::prelude::*;
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{FiledReport, ReportFile, Share, Shares};
-use crate::tables::{Order, signed};
 use crate::types::ledger::reversal::{Document, TaggedOriginal};
 use crate::types::stores::reporter::PackedReports;
-use crate::{
-    Fulfillment, Inventory, ItemId, Line, MovementKind, OrderId, OrderPart, Original, Seq, UtcMillis,
-};
 
 impl Inventory {
     /// Encodes an order's `file`. Returns `None` if the order already stores the same content, whether condensed or not.

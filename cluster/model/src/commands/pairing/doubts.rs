@@ -1,17 +1,12 @@
 //! Heuristics that find orders whose stock or money may be wrong although their paired reports agree. Each returns a [`Finding`], which
 //! becomes a notice for an operator. The *store* is the till and the staff, and the *shop* is [`Reporter::System`].
 
-use std::collections::BTreeSet;
-
 use super::file::OpenFile;
 use super::notices::{Finding, TalliedLine};
 use super::shares::tally::{Allotment, EXCHANGE_LEAD_MS};
-use crate::collections::btree::{map_of, set_of};
-use crate::commands::booking::units::{Units, row_of};
-use crate::tables::OrderSlot;
+use crate::commands::prelude::*;
 use crate::tables::recent::REVIEW_DELAY_MS;
 use crate::tables::reports::{Act, Doubt, Review};
-use crate::{Inventory, OrderStatus, Reporter, RowKey};
 
 /// By row, the larger of the till's and the staff's totals.
 fn reported_in_store(file: &OpenFile, act: Act) -> Units {

@@ -2,12 +2,10 @@
 //! booked at once as plain movements. If a document may still arrive, the event is tracked until then.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
-use crate::commands::Step;
-use crate::commands::booking::units::row_of;
-use crate::tables::TrackedEvent;
+use crate::Conflict;
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::reports::{Act, FiledReport, Share};
-use crate::{ArchiveId, Conflict, Inventory, ItemId, Line, OrderStatus, Refusal, Seq};
 
 /// The result of booking a store's report.
 #[derive(Default)]

@@ -3,15 +3,12 @@
 //! A command calls `open_file`, adds or removes a report, calls `reconcile` to update the bookings, and ends with `close_file`. A *marker*
 //! maps an event id or a ledger record to the document, so that a later void or reversal can find the file.
 
-use crate::commands::booking::units::{Units, row_of};
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
 use crate::tables::recent::events::{EventKind, Report, Sender};
 use crate::tables::reports::{Act, FiledReport, ReportFile};
-use crate::tables::{OrderSlot, TransferSlot};
 use crate::types::stores::reporter::PackedReports;
 use crate::wire::key::{filed_event_id, filed_record_id};
-use crate::{ArchiveId, Inventory, OrderEventKind, Record, Reporter, Seq, StoreId, UtcMillis};
 
 /// The most reports of one document, and the most lines in them. Each new report reads them all.
 const MAX_REPORTS: usize = 256;

@@ -2,19 +2,10 @@
 //! paired with that report, and not booked again.
 
 use super::file::{DocumentSlot, OpenFile};
-use crate::commands::booking::lines::merge_lines;
-use crate::commands::booking::units::{line_of, row_of};
+use crate::commands::booking::units::line_of;
 use crate::commands::orders::fulfillment::FulfilRequest;
-use crate::commands::{
-    Conditions, Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, Sequel, Step, Success,
-    Work,
-};
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Inventory, Line, MovementKind, OrderId, OrderPart, Properties, Refusal, Reporter, Role, RowKey,
-    ScopeCheck, StoreId, Target,
-};
 
 pub struct Fulfil<'a> {
     pub order: OrderId,

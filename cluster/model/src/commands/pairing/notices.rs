@@ -5,18 +5,12 @@ use serde_json::json;
 
 use super::file::{DocumentSlot, OpenFile};
 use super::shares::tally::Tally;
-use crate::collections::btree::set_of;
-use crate::commands::booking::notices::{Notice, item_notice_cause, raise};
-use crate::commands::booking::units::Units;
-use crate::commands::{Step, content_hash};
-use crate::tables::OrderSlot;
+use crate::commands::booking::notices::{item_notice_cause, raise};
+use crate::commands::prelude::*;
 use crate::tables::recent::events::Report;
 use crate::tables::recent::{Class, REVIEW_DELAY_MS};
 use crate::tables::reports::{Act, Doubt, FiledReport, Review};
-use crate::{
-    ArchiveId, ClusterTime, DeadLetterId, Inventory, ItemId, LetterCause, OrderId, Reporter, RowKey, StoreId,
-    notice_id,
-};
+use crate::{ClusterTime, DeadLetterId, LetterCause, notice_id};
 
 const HANDED_OVER_ELSEWHERE: &str = "handed_over_elsewhere";
 
@@ -224,7 +218,7 @@ impl Inventory {
 }
 
 /// Raises the notice for a sale that names an unknown order. A sale's response has no conflict field, so the client cannot do so.
-pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &crate::Reference) {
+pub fn notify_of_unknown_order(step: &mut Step, report: &Report, order: &Reference) {
     let Some((item, _)) = report.goods.first() else {
         debug_assert!(false, "a sale without goods has no conflict");
         return;

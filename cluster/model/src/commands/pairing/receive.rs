@@ -2,13 +2,10 @@
 
 use super::booking::deliveries::expected_units;
 use super::file::{DocumentSlot, OpenFile};
+use crate::TransferId;
 use crate::commands::booking::units::line_of;
-use crate::commands::{
-    Conditions, Context, Decision, Handler, RESERVATION, Retry, Scale, Sequel, Step, Success, Work, retry_if,
-};
-use crate::tables::TransferSlot;
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
-use crate::{Inventory, MovementKind, Properties, Quantity, Role, Target, TransferId, TransferStatus};
 
 pub struct ReceiveTransfer {
     pub transfer: TransferId,

@@ -3,11 +3,8 @@
 
 use std::cmp::Reverse;
 
-use crate::commands::booking::units::row_of;
-use crate::commands::{Attribution, Step};
-use crate::tables::OrderSlot;
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{EventKind, Report, Sender};
-use crate::{Inventory, OrderId, Reference, Reporter};
 
 /// How much older than its order a receipt may seem, because the till's clock is behind.
 const CLOCK_TOLERANCE_MS: i64 = 60 * 60_000;

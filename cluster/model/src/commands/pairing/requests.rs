@@ -5,15 +5,10 @@
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use super::shares::tally::tallied_units;
-use crate::commands::booking::units::{Units, row_of};
-use crate::commands::{Attribution, Step, Timing};
+use crate::commands::prelude::*;
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{Act, FiledReport, Share};
-use crate::tables::{OrderSlot, signed};
-use crate::{
-    Fulfillment, Inventory, ItemId, Line, MovementKind, OrderEventDetail, OrderEventKind, OrderPart, Refusal,
-    Return, StoreId,
-};
+use crate::{Fulfillment, Return};
 
 impl Inventory {
     /// Opens the document's file and builds the request's report, still without goods. A time in the future is replaced with now.

@@ -3,16 +3,14 @@
 
 use super::booking::{Unbooking, reversible_groups};
 use super::file::{DocumentSlot, OpenFile};
-use crate::collections::btree::set_of;
 use crate::commands::booking::originals::irreversible;
-use crate::commands::booking::units::{line_of, row_of};
+use crate::commands::booking::units::line_of;
+use crate::commands::prelude::*;
 use crate::commands::reversals::reopening::REVERSED_CONTENT;
 use crate::commands::reversals::reversal::OnReturned;
-use crate::commands::{Attribution, Decision, Step, Success, content_hash};
-use crate::tables::TrackedEvent;
 use crate::tables::reports::{Act, FiledReport, Retraction};
 use crate::wire::key::{filed_event_id, filed_record_id};
-use crate::{ArchiveId, EventId, Inventory, Irreversible, Original, Refusal, Reverse, RowKey, Seq, StoreId};
+use crate::{EventId, Irreversible, Reverse};
 
 /// What a reversal takes out of one filed report.
 struct Selection {

@@ -2,17 +2,9 @@
 
 use super::file::DocumentSlot;
 use super::shares::returns::returned_to;
-use crate::commands::booking::lines::merge_lines;
 use crate::commands::orders::returns::OrderReturn;
-use crate::commands::{
-    Content, Context, Decision, Handler, InScope, LineOrder, Retry, Scale, Sequel, Step, Subject, Success,
-    Work,
-};
-use crate::tables::Order;
+use crate::commands::prelude::*;
 use crate::tables::reports::Act;
-use crate::{
-    Inventory, Line, MovementKind, OrderId, OrderPart, Properties, Role, ScopeCheck, StoreId, Target,
-};
 
 pub struct TakeBack<'a> {
     pub order: OrderId,

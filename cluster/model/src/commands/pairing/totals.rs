@@ -2,17 +2,11 @@
 //! that others have already reported from additional goods.
 
 use super::file::{DocumentSlot, OpenFile};
-use crate::collections::btree::set_of;
-use crate::commands::booking::units::{Units, row_of};
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
-use crate::commands::{Attribution, Step};
 use crate::tables::reports::{Act, ROW_RECEIPTS};
-use crate::tables::{OrderSlot, TransferSlot};
 use crate::types::stores::reporter::PackedReports;
-use crate::{
-    Cause, FulfillmentId, Inventory, MAX_TOTAL, MovementKind, OrderEventDetail, OrderEventKind, OrderPart,
-    Record, Reported, Reporter,
-};
+use crate::{FulfillmentId, Reported};
 
 impl OpenFile {
     /// By reporter and row, the totals that a new report with a named reporter would be paired with. A total that includes a report without

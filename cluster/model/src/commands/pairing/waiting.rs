@@ -2,14 +2,10 @@
 //! them to it, together with their movements. Reports that model version 8 tracked in that table are adopted in the same way.
 
 use super::file::{DocumentSlot, OpenFile};
-use crate::collections::btree::{map_of, set_of};
-use crate::commands::Step;
-use crate::commands::booking::units::{Units, row_of};
+use crate::commands::prelude::*;
 use crate::tables::recent::keys::ReferenceMatch;
 use crate::tables::reports::FiledReport;
-use crate::tables::{IndexKey, TrackedEvent};
 use crate::wire::key::{filed_event_id, filed_record_id};
-use crate::{ArchiveId, Inventory, RowKey};
 
 impl Inventory {
     /// Loads a document's stored reports, and adds the events that wait for it. [`Self::finish_adoption`] makes that permanent.

@@ -4,10 +4,9 @@
 //! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
 
 use super::pay::Pay;
+use crate::PaymentOutcome;
+use crate::commands::prelude::*;
 use crate::commands::refunds::sharing::is_given_back;
-use crate::commands::{Attribution, Step};
-use crate::tables::{Order, OrderSlot};
-use crate::{Amount, Inventory, OrderEventKind, Owed, PaymentId, PaymentOutcome, PaymentState};
 
 impl Order {
     /// Records a capture. If its report `stated` no amount, marks the amount as only authorized, so that a later report may correct it.
@@ -38,7 +37,7 @@ impl Inventory {
                 self.emit_order_event(step, by, ix, OrderEventKind::PartlyPaid, Some(&payment));
             }
             PaymentState::Accepted if !order.is_cancelled_or_expired() => {
-                self.mark_paid(step, by, ix, &payment)
+                self.mark_paid(step, by, ix, &payment);
             }
             // The authorization was due for a void, or recorded as voided, but was captured after all. The money must be refunded.
             PaymentState::RefundDue if order.is_payable(&whole) => self.reissue_refund(step, by, ix, &whole),

@@ -1,11 +1,7 @@
 //! Commits the units of a deferred order without a payment, as for cash on delivery. A later payment is accepted.
 
+use crate::commands::prelude::*;
 use crate::commands::refunds::whole_payments::may_reacquire;
-use crate::commands::{
-    Conditions, Context, Decision, Handler, Retry, Scale, Step, Success, Timing, Work, retry_if,
-};
-use crate::tables::Order;
-use crate::{ArchiveId, Inventory, OrderId, OrderStatus, Properties, Role, Target};
 
 pub struct Commit {
     pub order: OrderId,

@@ -1,17 +1,11 @@
 //! Records a payment provider's report, such as a success, a deposit or a failure. See also `captures` and `revocations`.
 
+use crate::PaymentOutcome;
 use crate::commands::booking::terms::GoodsChecks;
 use crate::commands::holds::deadlines::NewDeadline;
+use crate::commands::prelude::*;
 use crate::commands::refunds::whole_payments::unpayable_cause;
-use crate::commands::{
-    Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Taking, Work, retry_if, retry_or,
-};
 use crate::tables::orders::OrderPayment;
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Amount, ArchiveId, HoldId, Inventory, OrderEventKind, OrderId, OrderStatus, Payment, PaymentId,
-    PaymentOutcome, PaymentState, Properties, Refusal, Role, Seq, Target,
-};
 
 #[derive(Clone, Copy)]
 pub struct Pay<'a> {

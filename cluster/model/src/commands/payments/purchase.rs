@@ -1,10 +1,9 @@
 //! Takes the goods of an order for its final payment, or commits them without one.
 
 use super::pay::Pay;
+use crate::RefundCause;
+use crate::commands::prelude::*;
 use crate::commands::refunds::whole_payments::{may_reacquire, unpayable_cause};
-use crate::commands::{Attribution, Step, Timing};
-use crate::tables::OrderSlot;
-use crate::{Inventory, OrderEventKind, OrderStatus, Payment, RefundCause, Refusal, Target};
 
 impl Inventory {
     /// Sells or commits an order's goods for its final payment. On failure, returns the cause for refunding that payment.

@@ -3,14 +3,10 @@
 //! An order of which nothing has left awaits payment again. Any other has a payment due, and its remaining units stay in their stores
 //! until it is paid or committed. Holdfast has no prices, so the order is unpaid even if only a deposit was revoked.
 
+use crate::USUAL_TTL_MS;
 use crate::commands::holds::deadlines::NewDeadline;
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
-use crate::tables::{HoldSlot, OrderSlot, signed};
-use crate::{
-    Cause, HoldKind, Inventory, MovementKind, OrderEventKind, OrderStatus, Owed, Payment, PaymentId,
-    PaymentState, Reason, USUAL_TTL_MS,
-};
 
 /// The reason on the movements that turn committed units into reserved ones.
 const PAYMENT_REVOKED: &str = "the order's payment was revoked";

@@ -1,15 +1,8 @@
 //! Records that the buyer's bank has taken a payment back. Nothing is refunded from it, unless the dispute is won.
 
-use crate::commands::{
-    Attribution, Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work,
-    retry_if,
-};
+use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    HoldCause, Inventory, OrderEventKind, OrderId, Owed, PaymentId, PaymentState, Properties, Refund,
-    Refusal, Role, ScopeCheck, Target,
-};
+use crate::{HoldCause, Refund};
 
 pub const DOUBLE_REFUND_NOTICE: &str = "refunded_and_charged_back";
 

@@ -2,13 +2,9 @@
 
 use super::held::check_undecided;
 use super::sharing::{is_given_back, requested_refund};
-use crate::commands::{
-    Attribution, Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work,
-    retry_if,
-};
+use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
 use crate::types::orders::held::REFUND_DISMISSED;
-use crate::{Inventory, OrderId, Owed, Properties, Reason, Role, ScopeCheck, Target};
 
 pub struct DismissRefund<'a> {
     pub order: OrderId,

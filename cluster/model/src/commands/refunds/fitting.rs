@@ -4,10 +4,8 @@
 //! example, if staff refund 10 of a payment of 50 at the provider, a due refund of 50 shrinks to 40.
 
 use super::sharing::{PaymentShare, share_out, total_in};
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
-use crate::tables::{Order, OrderSlot};
-use crate::{Amount, Inventory, OrderEventKind, Owed, Payment, PaymentId, PaymentState, RefundId, Refusal};
 
 /// Splits an `amount` that the provider has already refunded among the order's payments, or takes it from the `only` one. Unlike
 /// `share_amount`, it ignores unpaid refunds, which the caller then shrinks to fit.

@@ -2,18 +2,10 @@
 //!
 //! Released clients know no held state, so the feed shows a hold as a withdrawal, and a release as a new due refund.
 
-use std::collections::BTreeSet;
-
-use crate::collections::btree::set_of;
-use crate::commands::booking::notices::Notice;
-use crate::commands::{Attribution, Step, content_hash};
+use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
-use crate::tables::{Order, OrderSlot};
 use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_HELD};
-use crate::{
-    Amount, HoldCause, Inventory, ItemId, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed,
-    PaymentState, Reason, Refund, RefundId, Refusal, notice_id,
-};
+use crate::{HoldCause, Refund, notice_id};
 
 const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
 pub const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);

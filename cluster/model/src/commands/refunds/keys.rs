@@ -6,12 +6,11 @@
 use serde::Serialize;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
-use crate::commands::Step;
+use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
-use crate::tables::OrderSlot;
 use crate::tables::orders::attempts::RefundAttempt;
 use crate::wire::key::payment_refund_id;
-use crate::{Amount, Inventory, Owed, PaymentId, RefundKey, codec};
+use crate::{RefundKey, codec};
 
 /// Whether `id` can be sent unchanged as any provider's idempotency key: it is short enough, and needs no escaping in a header.
 fn is_portable(id: &str) -> bool {

@@ -2,13 +2,9 @@
 
 use super::mark_paid::sent_refund_payment;
 use super::records::MAX_REFUNDS;
-use crate::commands::{Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
-use crate::tables::OrderSlot;
+use crate::commands::prelude::*;
 use crate::tables::orders::attempts::RefundAttempt;
 use crate::tables::orders::held::RefundHold;
-use crate::{
-    Inventory, OrderEventKind, OrderId, Owed, PaymentState, Properties, RefundId, Refusal, Role, Target,
-};
 
 pub struct MarkRefundFailed<'a> {
     pub order: OrderId,

@@ -2,15 +2,9 @@
 
 use super::records::unused_refund_id;
 use super::request::RefundRequest;
-use crate::commands::{
-    Attribution, Context, Decision, Handler, Retry, Scale, Step, Success, Work, content_hash, retry_if,
-};
+use crate::Refund;
+use crate::commands::prelude::*;
 use crate::tables::orders::attempts::RefundAttempt;
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Amount, Inventory, OrderEventKind, OrderId, OrderPart, Owed, Payment, PaymentId, PaymentState,
-    Properties, Refund, RefundId, Refusal, Role, Target,
-};
 
 pub struct MarkRefundPaid<'a> {
     pub order: OrderId,

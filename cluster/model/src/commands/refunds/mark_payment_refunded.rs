@@ -1,12 +1,8 @@
 //! Records that the provider has paid back a whole payment, which had bought nothing.
 
 use super::mark_paid::sent_refund_payment;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
+use crate::commands::prelude::*;
 use crate::tables::orders::attempts::RefundAttempt;
-use crate::{
-    Inventory, OrderEventKind, OrderId, Owed, Payment, PaymentId, PaymentState, Properties, RefundId, Role,
-    Target,
-};
 
 pub struct MarkPaymentRefunded<'a> {
     pub order: OrderId,

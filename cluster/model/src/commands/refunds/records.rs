@@ -1,13 +1,9 @@
 //! Records new refunds and raises notices about them. `sharing` decides their amounts, and `keys` gives them their provider keys.
 
 use super::sharing::{Extent, PaymentShare};
-use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::commands::{Attribution, Step, content_hash};
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Amount, Inventory, Line, OrderEventDetail, OrderEventKind, OrderPart, Payment, PaymentId, PaymentState,
-    Reason, Refund, RefundId, notice_id,
-};
+use crate::commands::booking::notices::notice_cause;
+use crate::commands::prelude::*;
+use crate::{Refund, notice_id};
 
 /// The most refunds, or earlier attempts, that requests may add to an order. It bounds the events that a chargeback emits.
 pub(super) const MAX_REFUNDS: usize = 1000;

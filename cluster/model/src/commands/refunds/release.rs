@@ -3,14 +3,9 @@
 use super::held::{AMOUNT_NEEDED, check_undecided};
 use super::records::{NewRefund, unused_refund_id};
 use super::sharing::share_amount;
-use crate::commands::{
-    Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work, retry_if,
-};
-use crate::tables::Order;
+use crate::Refund;
+use crate::commands::prelude::*;
 use crate::tables::orders::held::{RefundHold, release_hash};
-use crate::{
-    Amount, Inventory, OrderId, Owed, PaymentState, Properties, Refund, Refusal, Role, ScopeCheck, Target,
-};
 
 pub struct ReleaseRefund<'a> {
     pub order: OrderId,

@@ -3,15 +3,7 @@
 use super::fitting::share_paid;
 use super::records::{MAX_REFUNDS, NewRefund};
 use super::sharing::share_amount;
-use crate::commands::{
-    Attribution, Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work,
-    content_hash,
-};
-use crate::tables::{Order, OrderSlot};
-use crate::{
-    Amount, Inventory, OrderId, OrderPart, Owed, PaymentId, Properties, Reason, RefundId, Refusal, Role,
-    ScopeCheck, Target,
-};
+use crate::commands::prelude::*;
 
 pub struct RequestRefund<'a> {
     pub order: OrderId,

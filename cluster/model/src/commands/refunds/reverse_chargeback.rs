@@ -1,14 +1,8 @@
 //! Records that a dispute was won, so that the payment is back. The refunds that its chargeback withdrew are due again.
 
 use super::charge_back::DOUBLE_REFUND_NOTICE;
-use crate::commands::booking::notices::Notice;
-use crate::commands::{
-    Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work, retry_if,
-};
-use crate::{
-    Inventory, OrderId, Owed, PaymentId, PaymentState, Properties, Refusal, Role, ScopeCheck, Target,
-    notice_id,
-};
+use crate::commands::prelude::*;
+use crate::notice_id;
 
 pub struct ReverseChargeback<'a> {
     pub order: OrderId,

@@ -3,10 +3,10 @@
 //! Holdfast has no prices. A refund without an amount is therefore priced by its recipient, up to the rest of its payment, and no
 //! amount can be promised from that payment until the recipient has said what it paid.
 
-use crate::tables::Order;
+use crate::commands::prelude::*;
 use crate::tables::orders::accounts::Account;
 use crate::tables::orders::held::RefundHold;
-use crate::{Amount, Currency, MAX_TOTAL, Owed, PaymentId, Refund, Refusal};
+use crate::{Currency, Refund};
 
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
 pub type PaymentShare = (PaymentId, Option<Amount>);

@@ -1,9 +1,8 @@
 //! Makes a whole payment due for a refund, because it has bought nothing or its order has ended unpaid.
 
-use crate::commands::{Attribution, Step};
+use crate::RefundCause;
+use crate::commands::prelude::*;
 use crate::tables::orders::accounts::Account;
-use crate::tables::{Order, OrderSlot};
-use crate::{Inventory, OrderEventKind, OrderStatus, Owed, Payment, PaymentState, RefundCause};
 
 impl Inventory {
     /// Adds or updates a payment, and emits an event of `kind`. A refund that would be due is held instead if its goods have left.

@@ -1,9 +1,8 @@
 //! Stores a dead letter.
 
 use crate::commands::booking::letters::NewLetter;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work, retry_if};
-use crate::tables::IndexKey;
-use crate::{Direction, Effect, Inventory, LetterStatus, Outcome, Properties, Refusal, Role, Target};
+use crate::commands::prelude::*;
+use crate::{Direction, LetterStatus};
 
 pub struct KeepLetter<'a> {
     pub letter: NewLetter<'a>,

@@ -7,7 +7,7 @@ pub mod subscribe;
 pub mod unsubscribe;
 
 use crate::DeadLetterId;
-use crate::commands::{RESERVATION, Scale, Work};
+use crate::commands::prelude::*;
 
 /// The work of changing a dead letter, which hashes its body. `new_bytes` is the size of the body that the command brings.
 fn letter_work(scale: &Scale<'_>, id: DeadLetterId, new_bytes: usize) -> Work {

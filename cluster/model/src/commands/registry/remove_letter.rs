@@ -1,7 +1,7 @@
 //! Deletes a dead letter.
 
-use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
-use crate::{DeadLetterId, Inventory, Properties, Role, Target};
+use crate::DeadLetterId;
+use crate::commands::prelude::*;
 
 pub struct RemoveLetter {
     pub id: DeadLetterId,

@@ -1,7 +1,7 @@
 //! Asks for a dead letter to be delivered again.
 
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
-use crate::{DeadLetterId, Inventory, LetterStatus, Outcome, Properties, Role, Target};
+use crate::commands::prelude::*;
+use crate::{DeadLetterId, LetterStatus};
 
 pub struct RequeueLetter {
     pub id: DeadLetterId,

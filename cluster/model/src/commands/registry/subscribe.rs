@@ -1,11 +1,8 @@
 //! Creates a webhook subscription, or rotates its secret.
 
-use crate::commands::{Context, Decision, Handler, RESERVATION, Retry, Scale, Step, Success, Work, retry_if};
+use crate::commands::prelude::*;
 use crate::tables::registry::{LIVE_SECRETS, RegistryRecord, Subscription};
-use crate::{
-    Description, Effect, Inventory, Outcome, Properties, Refusal, Role, Secret, Signals, StoreId,
-    SubscriptionId, Target, WebhookUrl,
-};
+use crate::{Description, Secret, Signals, SubscriptionId, WebhookUrl};
 
 pub struct Subscribe<'a> {
     pub id: SubscriptionId,

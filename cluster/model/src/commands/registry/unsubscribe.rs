@@ -1,8 +1,8 @@
 //! Deletes a webhook subscription.
 
-use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
+use crate::SubscriptionId;
+use crate::commands::prelude::*;
 use crate::tables::registry::RegistryRecord;
-use crate::{Inventory, Outcome, Properties, Refusal, Role, SubscriptionId, Target};
 
 pub struct Unsubscribe {
     pub subscription: SubscriptionId,

@@ -1,14 +1,10 @@
 //! Books the goods of a report that no order or transfer takes, as *plain* movements. Waste may still be written off from a block.
 
-use crate::commands::booking::lines::{MergedLine, part_of};
+use crate::commands::booking::lines::part_of;
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::{Attribution, RowName, Step, Timing};
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{EventKind, Report};
-use crate::tables::{HoldSlot, signed};
-use crate::{
-    Cause, EventId, FactCause, HoldId, HoldKind, Inventory, Line, MovementKind, Original, Reason,
-    ReceiptKind, Refusal, UtcMillis,
-};
+use crate::{EventId, FactCause, ReceiptKind};
 
 impl Inventory {
     pub(crate) fn named_block(&self, block: HoldId) -> Option<HoldSlot> {

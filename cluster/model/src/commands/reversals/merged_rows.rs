@@ -1,8 +1,8 @@
 //! Reverses a movement whose row has been merged since. The reversal is booked on the row that has its goods now.
 
-use crate::commands::Step;
+use crate::MergeBalances;
 use crate::commands::booking::live_row::LiveRow;
-use crate::{Inventory, MergeBalances, MovementKind, Original, RowKey};
+use crate::commands::prelude::*;
 
 impl Inventory {
     /// Whether `row` was merged into another that kept its own balance. The movements of `row` then never affected the merged row.

@@ -1,13 +1,8 @@
 //! Records when an order's payment, fulfillments and returns occurred, for reports that arrive late. If an item left from several stores
 //! and a return does not say from which, these times decide to which store's hand-over the return is *attributed*.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::commands::Step;
-use crate::tables::OrderSlot;
-use crate::{
-    Inventory, ItemId, Line, OrderEventKind, Quantity, Record, Return, RowKey, Seq, StoreId, UtcMillis,
-};
+use crate::Return;
+use crate::commands::prelude::*;
 
 /// The units that have left a row with an order and not come back.
 #[derive(Default)]

@@ -6,14 +6,11 @@
 
 use super::reopening::Reopening;
 use super::reversal::Planned;
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::MergedLine;
+use crate::CountTime;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::tables::recent::events::{PrepaidLine, Report};
-use crate::tables::{OrderSlot, RowSlot, TrackedEvent, signed};
 use crate::types::ledger::reversal::TaggedOriginal;
-use crate::{Cause, CountTime, Inventory, MovementKind, Original, ReasonCode, Seq, UtcMillis};
 
 impl Inventory {
     /// Records the hand-over of the covered `units` of `lines` for [`TrackedEvent::handed_over`], and redates their sales where needed.

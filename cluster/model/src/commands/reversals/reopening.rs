@@ -1,20 +1,11 @@
 //! *Reopening* is what a reversal does to the hold, order or transfer of the movement that it reverses (the *original*). For example,
 //! reversing a fulfillment commits its units to the order again, and reversing a receipt puts them back in transit.
 
-use std::collections::BTreeMap;
-
 use super::reversal::Planned;
-use crate::collections::btree::map_of;
-use crate::commands::booking::lines::MergedLine;
+use crate::commands::prelude::*;
 use crate::commands::transfers::arrival::arrival_block;
-use crate::commands::{Attribution, Step};
-use crate::tables::{EndedBy, HoldLine, HoldSlot, OrderSlot, RowSlot, TransferSlot};
 use crate::types::ledger::reversal::Document;
-use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Inventory, Irreversible, ItemId, Line, MovementKind,
-    OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Original, Quantity, ReasonCode, Return, RowKey,
-    Seq, StoreId, TransferStatus,
-};
+use crate::{ClusterTime, Irreversible, Return};
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
 /// replayed success would lose a real hand-over that reuses the id.

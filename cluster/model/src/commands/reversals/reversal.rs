@@ -4,20 +4,15 @@
 //! A reversal is dated at the time of its original, so a later count absorbs both. The table of store events remembers which movements are
 //! reversed, and which events were voided before they arrived.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::reopening::{Reopening, Returnable};
-use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
 use crate::commands::booking::originals::irreversible;
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
-use crate::tables::{Row, RowSlot, Undo};
+use crate::tables::Row;
 use crate::types::ledger::reversal::CountWithdrawal;
 use crate::wire::key::reversal_id;
-use crate::{
-    Cause, EventId, Inventory, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal, Reversal,
-};
+use crate::{EventId, Irreversible, Reversal};
 
 /// How to handle the reversal of a fulfillment whose units have since been returned.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,16 +1,11 @@
 //! *Tracks* store events, which means keeping their report and movements in the state, while their booking may still have to change: they
 //! wait for their order, transfer or block (they are *pending*), or they are part of a chain of voids.
 
-use std::collections::BTreeSet;
-
 use super::reversal::OnReturned;
-use crate::collections::btree::map_of;
-use crate::commands::booking::notices::Notice;
-use crate::commands::{Attribution, Step};
-use crate::tables::TrackedEvent;
+use crate::commands::prelude::*;
 use crate::tables::recent::events::EventKind;
 use crate::tables::recent::keys::{ReferenceMatch, awaited_keys};
-use crate::{EventId, Inventory, ItemId, Movement, OrderId, Original, Quantity, Refusal, Seq};
+use crate::{EventId, Movement};
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
 /// is booked all the same, and its notice stays for a person.

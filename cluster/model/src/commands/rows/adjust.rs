@@ -1,10 +1,8 @@
 //! Corrects a row's available quantity, up or down.
 
-use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::{Context, Decision, Handler, RowName, Step, Success};
+use crate::commands::prelude::*;
 use crate::tables::Row;
-use crate::{Cause, Inventory, MovementKind, Properties, Reason, Reference, Refusal, Role, Target};
 
 pub struct Adjust<'a> {
     pub row: RowName<'a>,

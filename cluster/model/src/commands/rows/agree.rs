@@ -2,13 +2,9 @@
 //!
 //! `booking::agreed_counts` books an entry as a movement when a late fact depends on it.
 
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
-use crate::tables::RowSlot;
+use crate::commands::prelude::*;
 use crate::tables::agreements::{Agreement, AgreementPlace, AgreementTerms};
-use crate::{
-    AGREEMENT_RETENTION_MS, AgreedRows, Inventory, MAX_AGREEMENT_ROWS, MAX_STORE_AGREEMENTS, Properties,
-    Role, Seq, Target, UtcMillis,
-};
+use crate::{AGREEMENT_RETENTION_MS, AgreedRows, MAX_AGREEMENT_ROWS, MAX_STORE_AGREEMENTS};
 
 /// Rows that have changed since the caller compared them are skipped. The caller finds those in the state, and sends counts for them.
 pub struct Agree<'a> {

@@ -1,8 +1,7 @@
 //! Creates a stock row.
 
-use crate::commands::booking::book::out_of_range;
-use crate::commands::{Context, Decision, Handler, RowName, Step, Success};
-use crate::{CatalogRefusal, Effect, Inventory, MAX_TOTAL, Properties, Refusal, Role, Target};
+use crate::CatalogRefusal;
+use crate::commands::prelude::*;
 
 pub struct CreateRow<'a> {
     pub row: RowName<'a>,

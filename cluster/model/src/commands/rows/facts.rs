@@ -4,16 +4,11 @@
 //!
 //! For a late count, the leader reads the row's history from the ledger before it proposes the command: see `state::count_lookup`.
 
-use crate::commands::booking::book::out_of_range;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::{Attribution, Decision, OutcomeRef, RowName, Step, Success};
+use crate::commands::prelude::*;
 use crate::tables::timeline::BeyondWindow;
-use crate::tables::{RowSlot, signed};
 use crate::types::stores::fact::FactRef;
-use crate::{
-    Cause, CountLookup, CountTime, FactCause, Inventory, ItemId, MAX_TOTAL, MovementKind, Outcome, PastCount,
-    Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, StoreId, UtcMillis,
-};
+use crate::{CountLookup, CountTime, FactCause, PastCount, ReceiptKind, RowHistory, StatedCount};
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
 pub enum Placement {

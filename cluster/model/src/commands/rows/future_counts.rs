@@ -1,14 +1,11 @@
 //! Moves counts that a wrong clock has dated in the future back into the past. Until its time came, such a count would absorb every
 //! sale and supersede every recount. The ledger keeps the times that were stated.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use crate::commands::Step;
-use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::tables::RowSlot;
+use crate::commands::booking::notices::notice_cause;
+use crate::commands::prelude::*;
 use crate::tables::recent::Class;
 use crate::tables::recent::typed::RedatedCount;
-use crate::{CountTime, Inventory, ItemId, MAX_CLOCK_STEP_MS, Reason, RowKey, StoreId, UtcMillis, notice_id};
+use crate::{CountTime, MAX_CLOCK_STEP_MS, notice_id};
 
 /// The age that a count gets if the clock's error is unknown. A recount must come after it, even by a clock that is slightly behind.
 const ASSUMED_AGE_MS: i64 = 60_000;

@@ -1,7 +1,7 @@
 //! Lets a retired row accept new holds again.
 
-use crate::commands::{Context, Decision, Handler, Retry, RowName, Step, Success, retry_if};
-use crate::{Cause, Inventory, MovementKind, Properties, Role, RunChange, Target};
+use crate::RunChange;
+use crate::commands::prelude::*;
 
 pub struct Reactivate<'a> {
     pub row: RowName<'a>,

@@ -3,13 +3,11 @@
 //! Under version 7, cancelling a transfer books its units onto the source row even if that row has been removed. Such *stranded*
 //! units are in no balance, their item's transfers do not add up, and the digest no longer matches the rows.
 
-use std::collections::BTreeMap;
-
+use crate::CountTime;
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::{Attribution, RowName, Step};
+use crate::commands::prelude::*;
 use crate::tables::transfers::unbalanced_items;
-use crate::tables::{Hold, HoldSlot, Row, RowSlot, Transfer, signed};
-use crate::{Cause, CountTime, HoldKind, Inventory, MovementKind, Reason, ReasonCode, RowKey, Seq};
+use crate::tables::{Hold, Row};
 
 const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
 

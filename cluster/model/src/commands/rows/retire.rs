@@ -1,12 +1,8 @@
 //! Retires a row, so that it accepts no new holds, and optionally removes it.
 
 use crate::commands::booking::live_row::LiveRow;
-use crate::commands::{
-    Attribution, Context, Decision, Handler, RESERVATION, Retry, RowName, Scale, Step, Success, Work,
-    retry_if,
-};
-use crate::tables::{RowSlot, Undo};
-use crate::{Cause, Inventory, MovementKind, Outcome, Properties, Refusal, Role, RowView, RunChange, Target};
+use crate::commands::prelude::*;
+use crate::{RowView, RunChange};
 
 pub struct Retire<'a> {
     pub row: RowName<'a>,

@@ -1,10 +1,7 @@
 //! Changes a row's safety stock, backorder limit and signals.
 
-use crate::commands::{Context, Decision, Handler, RowName, Step, Success};
-use crate::{
-    Cause, Inventory, MAX_TOTAL, MovementKind, Policy, Properties, Refusal, Role, RunChange, SignalBasis,
-    Target,
-};
+use crate::commands::prelude::*;
+use crate::{Policy, RunChange, SignalBasis};
 
 /// A field that is `None` stays unchanged.
 pub struct SetPolicy<'a> {

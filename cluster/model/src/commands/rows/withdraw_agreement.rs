@@ -1,11 +1,9 @@
 //! Undoes an import for the rows that matched it: removes their entries from the run's agreements (see `agree`), where those are their
 //! latest counts. No balance changes, because an entry that a late fact depends on has already become a movement.
 
-use crate::collections::btree::set_of;
-use crate::commands::{Context, Decision, Handler, OutcomeRef, RESERVATION, Scale, Step, Success, Work};
-use crate::tables::RowSlot;
+use crate::commands::prelude::*;
 use crate::tables::agreements::AgreementPlace;
-use crate::{Inventory, ItemId, MAX_AGREEMENT_ROWS, Properties, Role, RunId, StoreId, Target};
+use crate::{MAX_AGREEMENT_ROWS, RunId};
 
 pub struct WithdrawAgreement<'a> {
     pub run: RunId,

@@ -2,17 +2,14 @@
 //!
 //! A count and its result are stored together, so any leader can resume the posting, and a repeated command books nothing twice.
 
-use crate::commands::booking::book::out_of_range;
+use crate::commands::prelude::*;
 use crate::commands::rows::facts::Placement;
-use crate::commands::{Attribution, Context, Decision, Handler, RowName, Scale, Step, Work};
 use crate::state::PlannedCount;
-use crate::tables::signed;
 use crate::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
 use crate::types::stores::fact::FactRef;
 use crate::{
-    CountLookup, CountResult, CountTime, FactKind, Inventory, ItemId, MAX_STOCKTAKE_ITEMS, MAX_TOTAL,
-    Properties, Reason, ReasonCode, Reference, Refusal, RowHistory, RunId, StocktakeId, StocktakeRefusal,
-    StocktakeStatus, Target, Uncounted,
+    CountLookup, CountResult, CountTime, FactKind, MAX_STOCKTAKE_ITEMS, RowHistory, RunId, StocktakeRefusal,
+    StocktakeStatus, Uncounted,
 };
 
 pub struct BookCounts<'a> {

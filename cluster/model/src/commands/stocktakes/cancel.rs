@@ -1,8 +1,8 @@
 //! Ends an open stocktake without changing any stock.
 
 use super::check_open;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work};
-use crate::{Inventory, Properties, Role, StocktakeId, StocktakeStatus, Target};
+use crate::StocktakeStatus;
+use crate::commands::prelude::*;
 
 pub struct CancelStocktake {
     pub id: StocktakeId,

@@ -1,7 +1,7 @@
 //! Ends the posting of a stocktake. It has no effect while an item lacks its result. Only the leader proposes it.
 
-use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
-use crate::{Inventory, Properties, StocktakeId, StocktakeRefusal, StocktakeStatus, Target, Uncounted};
+use crate::commands::prelude::*;
+use crate::{StocktakeRefusal, StocktakeStatus, Uncounted};
 
 pub struct FinishPosting {
     pub id: StocktakeId,

@@ -16,11 +16,11 @@ pub mod tally_as_fact;
 use crate::admission::BUDGET;
 use crate::admission::work::{SHARED, STOCKTAKE_RECORD};
 use crate::commands::booking::terms::check_expected_version;
-use crate::commands::{Decision, Retry, Scale, Success, Work};
+use crate::commands::prelude::*;
 use crate::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
-    Inventory, ItemId, ItemRef, MAX_STOCKTAKE_RECORDS, Moment, Outcome, Refusal, STOCKTAKE_RETENTION_MS, Seq,
-    StocktakeId, StocktakeLimit, StocktakeRefusal, StocktakeStatus, StocktakeView, TallyRequest,
+    ItemRef, MAX_STOCKTAKE_RECORDS, Moment, STOCKTAKE_RETENTION_MS, StocktakeLimit, StocktakeRefusal,
+    StocktakeStatus, StocktakeView, TallyRequest,
 };
 
 /// Whether a command that was not refused has changed anything.

@@ -1,13 +1,12 @@
 //! Opens a stocktake.
 
 use super::Changed;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work, retry_or};
+use crate::commands::prelude::*;
 use crate::tables::DigestKind;
 use crate::tables::stocktakes::StocktakeRecord;
 use crate::{
-    Actor, Effect, Inventory, ItemId, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKES, Outcome,
-    Properties, Reference, Role, STOCKTAKE_RETENTION_MS, StocktakeId, StocktakeLimit, StocktakeRefusal,
-    StocktakeScope, StocktakeStatus, StocktakeView, StoreId, Target,
+    MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKES, STOCKTAKE_RETENTION_MS, StocktakeLimit,
+    StocktakeRefusal, StocktakeScope, StocktakeStatus, StocktakeView,
 };
 
 /// The most expired stocktakes that one opening removes. More than one, so that they go faster than new ones come.

@@ -1,8 +1,8 @@
 //! Closes a stocktake to tallies. The leader then books its counts.
 
 use super::check_open;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Work};
-use crate::{Inventory, Properties, Role, StocktakeId, StocktakeStatus, StocktakeView, Target, Uncounted};
+use crate::commands::prelude::*;
+use crate::{StocktakeStatus, StocktakeView, Uncounted};
 
 pub struct PostStocktake {
     pub id: StocktakeId,

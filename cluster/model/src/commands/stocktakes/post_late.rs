@@ -1,13 +1,9 @@
 //! Releases the items that late tallies have held back from a posted stocktake. The leader then books their counts.
 
 use super::tally_as_fact::NOTICE;
-use crate::commands::booking::notices::Notice;
-use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::commands::prelude::*;
 use crate::tables::stocktakes::{LateItem, LateStage, StocktakeRecord};
-use crate::{
-    Inventory, MAX_LATE_ITEMS, Properties, Role, StocktakeId, StocktakeRefusal, StocktakeStatus,
-    StocktakeView, Target, notice_id,
-};
+use crate::{MAX_LATE_ITEMS, StocktakeRefusal, StocktakeStatus, StocktakeView, notice_id};
 
 pub struct PostLateTallies {
     pub id: StocktakeId,

@@ -1,11 +1,8 @@
 //! Records the progress that a person who counts has reported. It has no effect once the stocktake is no longer open.
 
-use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::commands::prelude::*;
 use crate::tables::stocktakes::StocktakeRecord;
-use crate::{
-    Counter, CounterReport, Effect, Inventory, MAX_COUNTERS, Properties, Role, StocktakeId, StocktakeLimit,
-    StocktakeRefusal, StocktakeStatus, Target,
-};
+use crate::{Counter, CounterReport, MAX_COUNTERS, StocktakeLimit, StocktakeRefusal, StocktakeStatus};
 
 pub struct ReportCounter<'a> {
     pub id: StocktakeId,

@@ -1,14 +1,11 @@
 //! Adds, corrects and withdraws the tallies of an open stocktake.
 
-use std::collections::BTreeMap;
-
 use super::{Changed, check_open};
-use crate::commands::{Attribution, Context, Decision, Handler, Scale, Step, Work};
+use crate::commands::prelude::*;
 use crate::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
-    Effect, Inventory, ItemId, MAX_ITEM_TALLIES, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND,
-    MAX_TALLY_QTY, Moment, Properties, Role, STOCKTAKE_RETENTION_MS, StocktakeId, StocktakeLimit,
-    StocktakeRefusal, Tally, TallyFault, TallyId, TallyRequest, Target, UtcMillis,
+    MAX_ITEM_TALLIES, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, Moment,
+    STOCKTAKE_RETENTION_MS, StocktakeLimit, StocktakeRefusal, Tally, TallyFault, TallyId, TallyRequest,
 };
 
 /// The tallies that a command will store, with their items.

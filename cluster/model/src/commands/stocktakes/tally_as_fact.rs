@@ -3,18 +3,15 @@
 //! Such *late* tallies are stored, and raise a notice. If they raise a posted count, that item is posted again. Any other change is held
 //! for a supervisor, because staff could otherwise empty a store through a stocktake that has already been reviewed.
 
-use std::collections::BTreeSet;
-
 use super::tally::check_limits;
-use crate::commands::booking::notices::{Notice, notice_cause};
-use crate::commands::{Context, Decision, Handler, Scale, Step, Work};
+use crate::commands::booking::notices::notice_cause;
+use crate::commands::prelude::*;
 use crate::state::PlannedCount;
 use crate::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
 use crate::wire::key::reversal_id;
 use crate::{
-    CountResult, Effect, Inventory, ItemId, MAX_LATE_ITEMS, MAX_TALLIES_PER_COMMAND, Moment, Properties,
-    Reason, Role, StocktakeId, StocktakeLimit, StocktakeRefusal, StocktakeStatus, StocktakeView,
-    TallyRequest, Target, notice_id,
+    CountResult, MAX_LATE_ITEMS, MAX_TALLIES_PER_COMMAND, Moment, StocktakeLimit, StocktakeRefusal,
+    StocktakeStatus, StocktakeView, TallyRequest, notice_id,
 };
 
 pub const NOTICE: &str = "late_tally";

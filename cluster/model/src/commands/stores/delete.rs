@@ -1,7 +1,7 @@
 //! Deletes a store's record. Its rows stay, and a store without a record counts as open.
 
-use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
-use crate::{Inventory, Outcome, Properties, Role, StoreId, StoreRecord, Target};
+use crate::StoreRecord;
+use crate::commands::prelude::*;
 
 pub struct DeleteStore<'a> {
     pub store: &'a StoreId,

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::GroupId;
 use crate::admission::work::SCANNED;
-use crate::commands::{Context, Decision, Handler, Scale, Step, Success, Work};
-use crate::{GroupId, Inventory, Outcome, Properties, Refusal, Role, Target};
+use crate::commands::prelude::*;
 
 pub struct DeleteGroup<'a> {
     pub group: &'a GroupId,

@@ -1,12 +1,10 @@
 //! Records how far a store's events have been delivered, and what its agent reports. This decides when the store becomes silent.
 
-use crate::commands::booking::notices::Notice;
-use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
+use crate::commands::prelude::*;
 use crate::tables::monitors::{Monitor, TaggedMonitor};
 use crate::{
-    AgentReport, ClusterTime, DeadLetterId, Heartbeat, Inventory, Liveness, MAX_CLOSED_NOTICES,
-    MAX_LISTED_DIFFERENCES, MAX_MONITORED_STORES, Outcome, Properties, Reference, Refusal, Role, StoreId,
-    Target, UNEXPLAINED_STOCK, UtcMillis, WRITE_BACK_PAUSED,
+    AgentReport, ClusterTime, DeadLetterId, Heartbeat, Liveness, MAX_CLOSED_NOTICES, MAX_LISTED_DIFFERENCES,
+    MAX_MONITORED_STORES, UNEXPLAINED_STOCK, WRITE_BACK_PAUSED,
 };
 
 /// A store stops being reported as having several agents once they have not alternated for `silent_after_ms`, or at most this long.

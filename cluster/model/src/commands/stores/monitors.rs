@@ -3,8 +3,8 @@
 //! Nothing here writes to the ledger, because its consumers know only movements and order events, and a silence is neither.
 //! A store's monitor keeps its latest silences instead.
 
+use crate::commands::prelude::*;
 use crate::tables::monitors::Monitor;
-use crate::{Inventory, StoreId};
 
 /// While a store is live, the leader proposes an entry every second. A longer gap than this means that the cluster was unavailable.
 const OUTAGE_MS: u64 = 2000;

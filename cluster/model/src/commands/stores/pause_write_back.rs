@@ -1,7 +1,6 @@
 //! Tells a store's agent to stop or resume writing balances to its till. It changes nothing for a store without heartbeats.
 
-use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
-use crate::{Inventory, Outcome, Properties, StoreId, Target};
+use crate::commands::prelude::*;
 
 pub struct PauseWriteBack<'a> {
     pub store: &'a StoreId,

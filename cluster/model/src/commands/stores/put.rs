@@ -1,10 +1,7 @@
 //! Creates or changes a store's record.
 
-use crate::commands::{Context, Decision, Handler, RESERVATION, Scale, Step, Success, Work};
-use crate::{
-    Inventory, MAX_STORE_RECORDS, Outcome, Properties, Refusal, Role, StoreChange, StoreId, StoreRecord,
-    Target,
-};
+use crate::commands::prelude::*;
+use crate::{MAX_STORE_RECORDS, StoreChange, StoreRecord};
 
 pub struct PutStore<'a> {
     pub store: &'a StoreId,

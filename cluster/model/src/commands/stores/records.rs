@@ -3,9 +3,9 @@
 //! The ledger has no kind of record for a store, and one movement for each row would be millions when a chain closes for a holiday. A
 //! change of state is therefore announced by one policy movement, on the store's first row.
 
-use crate::commands::{Attribution, Step};
+use crate::commands::prelude::*;
 use crate::tables::store_records::digest;
-use crate::{Cause, Inventory, MovementKind, ReasonCode, StoreId, StoreRecord, TradingState};
+use crate::{StoreRecord, TradingState};
 
 impl Inventory {
     /// Applies the scheduled starts and ends of stores' pauses whose time has come.

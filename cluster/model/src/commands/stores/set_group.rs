@@ -3,12 +3,9 @@
 use std::sync::Arc;
 
 use crate::admission::work::PAIR;
-use crate::commands::{Context, Decision, Handler, Retry, Scale, Step, Success, Work, retry_if};
+use crate::commands::prelude::*;
 use crate::tables::groups::Group;
-use crate::{
-    Effect, GroupId, GroupView, Inventory, MAX_GROUPS, Outcome, Properties, Refusal, Role, StoreId, Strategy,
-    Target,
-};
+use crate::{GroupId, GroupView, MAX_GROUPS, Strategy};
 
 pub struct SetGroup<'a> {
     pub group: &'a GroupId,

@@ -1,7 +1,6 @@
 //! Forgets a store's heartbeats, so that it is not silent until it sends another.
 
-use crate::commands::{Context, Decision, Handler, Step, Success};
-use crate::{Inventory, Outcome, Properties, Role, StoreId, Target};
+use crate::commands::prelude::*;
 
 pub struct StopMonitoring<'a> {
     pub store: &'a StoreId,

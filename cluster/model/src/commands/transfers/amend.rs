@@ -1,11 +1,8 @@
 //! Changes the quantity of a supplier's delivery. A transfer between stores has already moved stock, so it must be reversed instead.
 
 use super::transit::conflict;
-use crate::commands::{
-    Conditions, Context, Decision, Handler, RESERVATION, Retry, Scale, Step, Work, retry_if,
-};
-use crate::tables::signed;
-use crate::{Inventory, MovementKind, Properties, Role, Target, TransferId, TransferStatus, UtcMillis};
+use crate::TransferId;
+use crate::commands::prelude::*;
 
 pub struct AmendDelivery {
     pub transfer: TransferId,

@@ -3,11 +3,8 @@
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::transit::conflict;
-use crate::commands::{Attribution, Conditions, Decision, Step};
-use crate::tables::{RowSlot, Transfer, TransferSlot, signed};
-use crate::{
-    BlockedGoods, HoldId, Inventory, MovementKind, Quantity, Refusal, Seq, TransferId, TransferStatus, codec,
-};
+use crate::commands::prelude::*;
+use crate::{BlockedGoods, TransferId, codec};
 
 impl Inventory {
     /// Books the arrival of `qty` units, or of all in transit, and ends the transfer once none remain. More needs `allow_excess`.

@@ -1,11 +1,8 @@
 //! Cancels a request, or a transfer of which nothing has arrived. The goods return to the source store.
 
 use super::transit::conflict;
-use crate::commands::{Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Work, retry_if};
-use crate::tables::{Transfer, signed};
-use crate::{
-    Inventory, MovementKind, Properties, Reason, Role, ScopeCheck, Target, TransferId, TransferStatus,
-};
+use crate::TransferId;
+use crate::commands::prelude::*;
 
 pub struct CancelTransfer<'a> {
     pub transfer: TransferId,

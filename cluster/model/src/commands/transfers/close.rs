@@ -1,13 +1,8 @@
 //! Ends a transfer whose remaining units will never arrive, and books them as a shortfall.
 
 use super::transit::conflict;
-use crate::commands::{
-    Conditions, Context, Decision, Handler, RESERVATION, Retry, Scale, Step, Timing, Work, retry_if,
-};
-use crate::tables::{Transfer, signed};
-use crate::{
-    Inventory, MAX_TOTAL, MovementKind, Properties, Reason, Refusal, Role, Target, TransferId, TransferStatus,
-};
+use crate::TransferId;
+use crate::commands::prelude::*;
 
 pub struct CloseTransfer<'a> {
     pub transfer: TransferId,

@@ -4,14 +4,10 @@
 //! therefore see a reservation, and later its release and an ordinary shipment.
 
 use super::ship::Ship;
-use crate::commands::booking::book::out_of_range;
-use crate::commands::{Attribution, Decision, RowName, Step, Success};
+use crate::ClusterTime;
+use crate::commands::prelude::*;
+use crate::tables::Hold;
 use crate::tables::holds::terms::HoldTerms;
-use crate::tables::{EndedBy, Hold, HoldLine, Transfer, TransferSlot, signed};
-use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Inventory, MovementKind, ReasonCode, Refusal, StoreId,
-    TransferStatus,
-};
 
 impl Inventory {
     /// Creates a transfer request, with a hold that reserves its units in the `source` store. Returns the request's slot.

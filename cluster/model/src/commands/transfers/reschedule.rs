@@ -1,11 +1,8 @@
 //! Changes when an open transfer or delivery is expected. Its movement tells the feed, and changes no balance.
 
 use super::transit::conflict;
-use crate::commands::{Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Work, retry_if};
-use crate::tables::Transfer;
-use crate::{
-    Inventory, MovementKind, Properties, Role, ScopeCheck, Target, TransferId, TransferStatus, UtcMillis,
-};
+use crate::TransferId;
+use crate::commands::prelude::*;
 
 pub struct Reschedule {
     pub transfer: TransferId,

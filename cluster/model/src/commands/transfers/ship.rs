@@ -1,16 +1,8 @@
 //! Sends goods to another store, or announces a delivery from a supplier.
 
-use crate::commands::booking::lines::MergedLine;
-use crate::commands::{
-    Attribution, Content, Context, Decision, Handler, InScope, LineOrder, RESERVATION, Retry, RowName, Scale,
-    SentHash, Step, Subject, Success, Timing, Work, content_hash, retry_or,
-};
-use crate::tables::{EndedBy, HoldSlot, Row, RowSlot, Transfer, TransferSlot, signed};
-use crate::{
-    BlockedGoods, Effect, HoldId, HoldKind, Inventory, ItemId, Line, MovementKind, Origin, Properties,
-    Quantity, Reason, Reference, Refusal, Role, ScopeCheck, ShortLine, StoreId, Target, TransferId,
-    TransferStatus, UtcMillis,
-};
+use crate::commands::prelude::*;
+use crate::tables::Row;
+use crate::{BlockedGoods, Origin, ShortLine, TransferId};
 
 /// The most blocked transfers that are indexed under one row and reference. It bounds the work of a receipt.
 const MAX_BLOCKED_PER_REFERENCE: usize = 64;

@@ -1,16 +1,8 @@
 //! Ships a requested transfer, and frees any units left behind. A shipment reported as a fact is booked even after a cancellation.
 
 use super::transit::conflict;
-use crate::commands::booking::book::out_of_range;
-use crate::commands::{
-    Attribution, Context, Decision, Handler, InScope, RESERVATION, Retry, Scale, Step, Success, Work,
-    retry_if,
-};
-use crate::tables::{RowSlot, Transfer, signed};
-use crate::{
-    Inventory, MovementKind, Properties, Refusal, Role, ScopeCheck, ShortLine, Target, TransferId,
-    TransferStatus,
-};
+use crate::commands::prelude::*;
+use crate::{ShortLine, TransferId};
 
 pub struct ShipRequest {
     pub transfer: TransferId,
@@ -60,7 +52,7 @@ impl<'a> Handler<'a> for ShipRequest {
         if qty == 0 {
             return state.cancel_request(step, cx.by, ix);
         }
-        if qty > crate::MAX_TOTAL {
+        if qty > MAX_TOTAL {
             return Err(out_of_range(state.row_key(from)));
         }
         state.check_bookable(from, MovementKind::TransferOut, signed(qty))?;
@@ -88,7 +80,7 @@ impl<'a> Handler<'a> for ShipRequest {
         if is_open {
             state.release_request(step, by, id.request_hold())?;
         }
-        Ok(Success { last: Some(crate::Seq(seq)), ..Success::applied(ix) })
+        Ok(Success { last: Some(Seq(seq)), ..Success::applied(ix) })
     }
 }
 

@@ -1,8 +1,7 @@
 //! Books the movements of a transfer or an expected delivery, and records what is left in transit.
 
-use crate::commands::{Attribution, Step, Success, Timing};
-use crate::tables::{RowSlot, Transfer, TransferSlot};
-use crate::{Cause, Inventory, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
+use crate::TransferId;
+use crate::commands::prelude::*;
 
 /// The tolerated clock skew: how far a report may be dated before its transfer's shipment without being refused.
 const CLOCK_SKEW_MS: u64 = 5 * 60_000;

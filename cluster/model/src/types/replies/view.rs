@@ -302,7 +302,8 @@ impl OrderView {
             refunds.iter_mut().for_each(|refund| refund.content = 0);
         }
         tagged.held_refunds.retain_mut(|refund| {
-            matches!(refund.of, Owed::Refund(_)) && redact(&mut refund.lines, &mut refund.payment, &mut refund.amount)
+            matches!(refund.of, Owed::Refund(_))
+                && redact(&mut refund.lines, &mut refund.payment, &mut refund.amount)
         });
         let has_bought = |payment: &Payment| {
             payment.state == PaymentState::Accepted

@@ -2,13 +2,12 @@
 //! full. An *offer* is what one candidate has for one demand. A *penalty* ranks stores that cover equally many demands.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use super::{Demand, LIVE, Offer, Plan, SHELF};
+use crate::commands::prelude::*;
 use crate::state::orders::ranking::Penalty;
-use crate::tables::{OrderSlot, RowSlot};
-use crate::{Inventory, Line, Refusal, StoreId};
 
 /// The pairs that step 2 compares at a time, if the budget does not cover all.
 const WINDOW_PAIRS: usize = 10_000;

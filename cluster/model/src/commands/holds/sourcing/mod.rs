@@ -26,21 +26,14 @@ mod remainder;
 
 use std::borrow::Cow;
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::collections::btree::set_of;
-use crate::commands::Terms;
-use crate::commands::booking::lines::{MergedLine, merge_lines};
+use crate::commands::prelude::*;
 use crate::state::components_of;
 use crate::state::orders::ranking::Penalty;
 use crate::tables::catalog::Components;
 use crate::tables::groups::Groups;
-use crate::tables::{HoldSlot, RowSlot, signed};
-use crate::{
-    Inventory, ItemId, Line, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, Strategy,
-    UnsourcedLine,
-};
+use crate::{Source, SourcedLine, Strategy, UnsourcedLine};
 
 /// What a kit's component counts against the budget, because it takes that much longer than a plain pair.
 const PAIRS_PER_COMPONENT: usize = 4;

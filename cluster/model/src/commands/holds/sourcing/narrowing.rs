@@ -4,15 +4,12 @@
 //! handed some over. Other rows change no result, except where [`Inventory::freed_stores`] returns `None`. Debug builds
 //! source each command a second time without narrowing, and compare.
 
-use std::collections::BTreeMap;
-
 use super::Demand;
-use crate::commands::Terms;
+use crate::commands::prelude::*;
 use crate::state::orders::supply::NARROWING_RATIO;
+use crate::tables::Hold;
 use crate::tables::groups::Group;
 use crate::tables::rows::supply::StoreSet;
-use crate::tables::{Hold, HoldSlot};
-use crate::{Inventory, StoreId};
 
 impl Inventory {
     /// Marks the demands that no store can supply as sold out. If only a few stores have any of the items, returns each group reduced to

@@ -1,12 +1,10 @@
 //! Each candidate store's remaining supply for each demand. Offers are computed on first use, and count against the command's budget.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::{Demand, Offer, Plan, Supply, without};
-use crate::tables::RowSlot;
+use crate::commands::prelude::*;
 use crate::tables::catalog::Components;
-use crate::{Inventory, ItemId, Quantity, Refusal};
 
 /// Stores are examined in stages that end at these positions, in the hope that an early one has everything. The rest are examined
 /// together, which is cheaper per store.

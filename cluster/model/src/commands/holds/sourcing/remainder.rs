@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::{ALL, Candidate, Demand, INCOMING, LIVE, Plan, SHELF, Supply, without};
-use crate::tables::{RowSlot, signed};
-use crate::{Inventory, UnsourcedLine};
+use crate::UnsourcedLine;
+use crate::commands::prelude::*;
 
 impl Plan<'_> {
     /// The demands that steps 1 and 2 left unbound, by priority. Each has its offers, as (candidate, position in its list of offers).

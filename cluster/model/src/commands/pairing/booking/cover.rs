@@ -1,23 +1,17 @@
 //! Books the part of a report's share that its document *covers*, as an ordinary fulfillment, return or transfer receipt. The payment of an
 //! immediate order has already sold its goods, so its hand-over (a *prepaid* one) at most changes the time of that sale.
 
-use std::collections::BTreeMap;
-
-use crate::commands::booking::lines::{merge_lines, part_of};
-use crate::commands::booking::units::{Units, line_of, row_of};
+use crate::commands::booking::lines::part_of;
+use crate::commands::booking::units::line_of;
 use crate::commands::orders::fulfillment::FulfilRequest;
 use crate::commands::orders::returns::OrderReturn;
 use crate::commands::pairing::file::DocumentSlot;
+use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
-use crate::commands::{Attribution, Conditions, Step, Taking, Timing};
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report};
 use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{Act, FiledReport};
-use crate::tables::{OrderSlot, TrackedEvent, TransferSlot};
-use crate::{
-    ArchiveId, FulfillmentId, Inventory, ItemId, Line, OrderPart, OrderStatus, ReturnId, ReturnRequest,
-    RowKey, UtcMillis,
-};
+use crate::{FulfillmentId, ReturnId, ReturnRequest};
 
 /// The picks of an order while its hand-overs are booked again, which must not use them up a second time.
 pub struct SuspendedPicks {

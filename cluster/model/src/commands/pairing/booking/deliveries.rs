@@ -1,20 +1,16 @@
 //! Reconciles transfers and expected deliveries with their receipts. Several deliveries to a row may share a reference, such as a delivery
 //! note number. A receipt that has only that reference is divided among them, and each delivery files its own part.
 
-use std::collections::BTreeMap;
-
-use crate::commands::Step;
 use crate::commands::booking::step::ArrivalChange;
-use crate::commands::booking::units::{Units, line_of};
+use crate::commands::booking::units::line_of;
 use crate::commands::pairing::file::{DocumentSlot, OpenFile};
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, Tally};
+use crate::commands::prelude::*;
 use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::tables::reports::{Act, FiledReport};
-use crate::tables::{RowSlot, TrackedEvent, Transfer, TransferSlot};
-use crate::{Inventory, Reference, RowKey, Seq, TransferStatus, UtcMillis};
 
 /// After this time, a paired receipt may as well be of the next delivery with its reference.
 pub(super) const NEXT_DELIVERY_MS: u64 = 36 * 60 * 60_000;

@@ -9,15 +9,15 @@ mod unannounced;
 
 use super::file::{DocumentSlot, OpenFile};
 use super::shares::changed_shares;
-use crate::commands::booking::units::{line_of, row_of};
+use crate::EventId;
+use crate::commands::booking::units::line_of;
+use crate::commands::prelude::*;
 use crate::commands::reversals::reopening::Reopening;
 use crate::commands::reversals::reversal::{OnReturned, Planned};
 use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
-use crate::commands::{Attribution, Step};
 use crate::tables::recent::events::EventKind;
 use crate::tables::reports::{Act, FiledReport, Share, Shares};
 use crate::wire::key::filed_record_id;
-use crate::{EventId, Inventory, Original, Reason, ReasonCode, Refusal, UtcMillis};
 
 /// Why a report's booking is taken back.
 #[derive(Clone, Copy)]

@@ -1,14 +1,11 @@
 //! A store may hand over units that the order has meanwhile moved to another store, for example because the count of the emptied shelf
 //! arrived first. The order then *reclaims* them: the reservation moves back, so that the other store does not ship them again.
 
-use std::collections::BTreeMap;
-
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::commands::booking::units::{Units, line_of, row_of};
-use crate::commands::{Attribution, Step, Terms, content_hash};
-use crate::tables::OrderSlot;
-use crate::{HoldId, Inventory, ItemId, Line, Metadata, Reason, RowKey, codec};
+use crate::commands::booking::units::line_of;
+use crate::commands::prelude::*;
+use crate::{Metadata, codec};
 
 /// Units of a row, and the row that they go to.
 pub type Move = (Line, RowKey);

@@ -2,17 +2,14 @@
 //! order's units in its own store, then units that were moved away from that store. Any excess is *uncovered*, and is a plain sale.
 
 use super::Unbooking;
-use crate::commands::Step;
-use crate::commands::booking::units::Units;
 use crate::commands::pairing::file::OpenFile;
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::hand_overs::{OrderLines, ordered_goods, tally_hand_overs};
 use crate::commands::pairing::shares::returns::{booked_returns, tally_returns};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, VISIT_MS, tallied_units};
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
-use crate::tables::{IndexKey, OrderSlot};
-use crate::{ArchiveId, HoldKind, Inventory, OrderId, OrderStatus, Reporter, RowKey};
 
 impl Inventory {
     /// Rebooks an order's hand-overs and then its returns to match its reports, and updates its held refunds and notices.

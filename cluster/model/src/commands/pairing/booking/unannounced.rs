@@ -2,20 +2,17 @@
 //! as tracked events under their reference. If staff and the till each report 24 units under one reference, only 24 stay booked.
 
 use super::deliveries::NEXT_DELIVERY_MS;
-use crate::collections::btree::map_of;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::booking::units::line_of;
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
+use crate::commands::prelude::*;
 use crate::commands::reversals::reversal::OnReturned;
 use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
-use crate::commands::{Attribution, Step};
 use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
 use crate::tables::recent::events::{EventKind, Report};
 use crate::tables::recent::keys::ReferenceMatch;
 use crate::tables::reports::{Act, FiledReport};
-use crate::tables::{IndexKey, RowSlot, TrackedEvent};
-use crate::{Inventory, Original, Reason, ReasonCode};
 
 impl Inventory {
     /// Pairs the waiting receipts again after `receipt` was added or removed. Does nothing unless it has only a reference.

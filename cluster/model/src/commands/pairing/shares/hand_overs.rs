@@ -3,8 +3,7 @@
 use super::FinalId;
 use super::returns::booked_returns;
 use super::tally::{DocumentLine, Tallies, claims_of, tally};
-use crate::ItemId;
-use crate::commands::booking::units::Units;
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
 
 /// The state of an order that a tally reads.

@@ -9,9 +9,8 @@ pub mod returns;
 pub mod tally;
 
 use self::tally::Tallies;
-use crate::commands::booking::units::Units;
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport, Shares};
-use crate::{ItemId, RowKey};
 
 /// Gives the id that an item has once every merge has finished.
 pub type FinalId<'a> = &'a dyn Fn(&ItemId) -> ItemId;

@@ -1,7 +1,7 @@
 //! Tallies the receipts of a delivery, and divides a receipt among the deliveries that share its reference.
 
 use super::tally::{DocumentLine, Tallies, claims_of, tally};
-use crate::RowKey;
+use crate::commands::prelude::*;
 use crate::tables::arrivals::SAME_ARRIVAL_MS;
 use crate::tables::reports::{Act, FiledReport, Totals};
 

@@ -1,13 +1,10 @@
 //! Tallies the returns of an order. Reports of two stores are different goods, but the shop often does not know the store. Its return
 //! then pairs with a store's report wherever that is.
 
-use std::collections::BTreeMap;
-
 use super::FinalId;
 use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, missed_by, tally};
-use crate::commands::booking::units::{Units, row_of};
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
-use crate::{ItemId, Reporter, RowKey};
 
 /// The position of a claim whose units are booked on another row.
 const BOOKED_ELSEWHERE: usize = usize::MAX;

@@ -10,11 +10,8 @@
 //! till then reports 5, their shares are 3 and 2. A *claim* is one report's quantity on the line. A return starts a new *round* of claims,
 //! which do not pair with earlier ones. In an *exchange*, the till sells a replacement for returned goods in the same visit.
 
-use std::collections::BTreeMap;
-
-use crate::commands::booking::units::{Units, row_of};
+use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport, ROW_RECEIPTS, Totals};
-use crate::{Reporter, RowKey};
 
 /// How long a customer is in the store at most. A till's sale within this time of a return replaces the returned goods.
 pub const VISIT_MS: u64 = 60 * 60_000;
