@@ -136,12 +136,3 @@ pub struct HoldList {
     #[serde(default)]
     pub next: Option<String>,
 }
-
-/// Serialises a hold as the JSON of [`Hold`].
-///
-/// # Panics
-/// Never: a hold has no field that JSON cannot represent.
-#[must_use]
-pub fn hold_json(hold: &HoldView) -> Vec<u8> {
-    serde_json::to_vec(&Hold::from(hold)).expect("a hold always serialises")
-}

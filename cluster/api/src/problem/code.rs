@@ -428,11 +428,4 @@ impl ErrorCode {
     pub fn may_have_effect(self) -> bool {
         self == Self::OutcomeUnknown
     }
-
-    /// Whether the error comes from authentication, authorization or rate limiting. Such an error says nothing about the outcome
-    /// of an earlier attempt at the same request.
-    #[must_use]
-    pub const fn is_about_caller(self) -> bool {
-        matches!(self, Self::Unauthenticated | Self::Forbidden | Self::RateLimited)
-    }
 }

@@ -162,14 +162,14 @@ impl Scale<'_> {
         work.flatten().unwrap_or(0)
     }
 
-    /// The work of a chargeback or its reversal. Each refund that it withdraws or restores gets an order event.
+    /// The work of a chargeback or its reversal. It gets an order event, and so does each refund that it withdraws or restores.
     pub fn withdrawing(&self, order: OrderId) -> u64 {
         let id = ArchiveId::Order(order);
         let known =
             self.admission.read_record(id, |_, order| order.map_or(0, |order| order.refunds().len() as u64));
         let admitted: u64 =
             self.admission.pending().filter_map(|entry| Some(entry.records.get(&id)?.history)).sum();
-        (known.unwrap_or(0) + admitted) * self.change
+        (1 + known.unwrap_or(0) + admitted) * self.change
     }
 }
 
