@@ -1,10 +1,8 @@
 //! Substitutions: a store has packed another item than was ordered, or another *weight* of the same item. This edits only the order's
 //! lines. The goods are booked by their hand-over, whether or not the edit succeeds.
 
-use xxhash_rust::xxh3::xxh3_128;
-
 use crate::commands::booking::lines::part_of;
-use crate::commands::pairing::booking::moved::Move;
+use crate::commands::pairing::booking::moved::{Move, derived_hold_id};
 use crate::commands::pairing::file::DocumentSlot;
 use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
@@ -66,9 +64,11 @@ impl Inventory {
         // The shop may have fulfilled the whole order without knowing what was packed.
         let is_whole = |it: &FiledReport| it.is_whole && self.units_in(&it.goods).of(&row) >= missing;
         let whole = file.content.reports.iter().position(is_whole).filter(|_| missing > 0);
+        // Of the units that are not open, these come back by reversing hand-overs. The others must move back from other stores.
         let reopened = if was_rung_up { handed_over } else { whole.map_or(0, |_| missing.min(handed_over)) };
         let moves = self.moves_for_substitute(ix, &row, open, missing.checked_sub(reopened)?, weight)?;
         let moved: u64 = moves.iter().map(|(units, _)| units.qty.get()).sum();
+        // A weight stands for the whole line, so it cannot replace only some of the open units.
         if weight.is_some() && open > replaced.qty.get() {
             return None;
         }
@@ -82,6 +82,7 @@ impl Inventory {
         let result = self.replace_open_units(step, report, ix, &replaced);
         if result.is_some() {
             self.record_substitution(ix, &report.goods, &replaced);
+            // If the fulfillment of the whole order is now unbooked, make it report the packed goods in place of the replaced ones.
             if let Some(whole) =
                 whole.map(|position| &mut file.content.reports[position]).filter(|it| it.shares.is_empty())
             {
@@ -152,13 +153,12 @@ impl Inventory {
         let id = unused_id(report.event.as_ref(), EditId::new, |id| {
             known.progress().edits.iter().any(|it| it.id == *id)
         });
-        let hash = xxh3_128(&codec::encode(&(order, &id, self.clock.last_seq)));
-        let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
+        let hold = derived_hold_id(&codec::encode(&(order, &id, self.clock.last_seq)));
         let mut by = report.by();
         let content = content_hash(&(order, hold));
         let reason = Reason::new(SUBSTITUTE).ok().filter(|_| !is_weight);
         by.reason = by.reason.or(reason.as_ref());
-        // The store view of release 0.5 calls a weight a substitute.
+        // Record a weight as such even if its sender calls it a substitute, as the store view of release 0.5 does.
         let weighed = Reason::new(WEIGHED).ok();
         if is_weight && self.rules().edits_explained && by.reason.is_none_or(|it| it.as_str() == SUBSTITUTE) {
             by.reason = weighed.as_ref();

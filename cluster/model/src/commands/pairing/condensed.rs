@@ -34,9 +34,10 @@ impl Inventory {
 
     /// Returns the condensed form of a file whose only report is a fulfillment, or `None` if that would lose information.
     fn condense(&self, order: OrderId, file: &ReportFile) -> Option<ReportFile> {
-        let ([report], true) = (&file.reports[..], self.rules().orders_condensed) else {
+        let [report] = &file.reports[..] else { return None };
+        if !self.rules().orders_condensed {
             return None;
-        };
+        }
         let (OrderPart::Fulfillment(id), content) = report.part.clone()? else { return None };
         let (first, &(seq, _)) = (report.booked.first()?, report.first_booked.last()?);
         let lines = report.booked.iter().filter_map(|it| line_of(&it.row, it.delta.unsigned_abs())).collect();

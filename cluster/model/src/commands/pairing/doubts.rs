@@ -3,6 +3,7 @@
 
 use super::file::OpenFile;
 use super::notices::{Finding, TalliedLine};
+use super::shares::sum_by_row;
 use super::shares::tally::{Allotment, EXCHANGE_LEAD_MS};
 use crate::commands::prelude::*;
 use crate::tables::recent::REVIEW_DELAY_MS;
@@ -10,19 +11,16 @@ use crate::tables::reports::{Act, Doubt, Review};
 
 /// By row, the larger of the till's and the staff's totals.
 fn reported_in_store(file: &OpenFile, act: Act) -> Units {
-    let mut units = file.reported_by(Reporter::Till, act);
-    for (row, qty) in file.reported_by(Reporter::Staff, act).less(&units).iter() {
-        units.add(row, qty);
-    }
-    units
+    let till = file.reported_by(Reporter::Till, act);
+    let staff_beyond_till = file.reported_by(Reporter::Staff, act).less(&till);
+    sum_by_row(till.iter().chain(staff_beyond_till.iter()))
 }
 
 /// The rows that a store has handed over before any return. Later goods may be of an exchange.
 fn collected_rows(file: &OpenFile) -> BTreeSet<RowKey> {
-    let reports = file.content.reports.iter();
-    let first_return_ms =
-        reports.clone().filter(|it| it.act == Act::Return).map(|it| it.occurred_at_ms).min();
+    let first_return_ms = file.reports_of(Act::Return).map(|it| it.occurred_at_ms).min();
     let until_ms = first_return_ms.unwrap_or(i64::MAX).saturating_sub_unsigned(EXCHANGE_LEAD_MS);
+    let reports = file.content.reports.iter();
     let collections = reports.filter(|it| it.reporter != Reporter::System && it.occurred_at_ms < until_ms);
     set_of(collections.flat_map(|it| &it.goods).map(row_of))
 }
@@ -43,7 +41,7 @@ impl Inventory {
 
     /// Detects that a store has reported only part of what the shop's fulfillment, or an immediate order's payment, has booked.
     pub(super) fn short_hand_over(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
-        let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
+        let reports = file.reports_of(Act::HandOver);
         if reports.clone().any(|it| !it.is_stated) || !self.is_comparable(ix, file) {
             return None;
         }
@@ -52,10 +50,7 @@ impl Inventory {
         let corrected =
             file.reported_by(Reporter::System, Act::Return).less(&reported_in_store(file, Act::Return));
         let missing = booked.less(&reported_in_store(file, Act::HandOver)).less(&corrected);
-        let mut confirmed = Units::default();
-        for row in collected_rows(file) {
-            confirmed.add(&row, booked.of(&row));
-        }
+        let confirmed = sum_by_row(collected_rows(file).iter().map(|row| (row, booked.of(row))));
         // A fulfillment that names only other lines may be a separate parcel.
         let paired =
             reports.filter(|it| it.is_whole || it.goods.iter().any(|line| confirmed.of(&row_of(line)) > 0));
@@ -64,7 +59,7 @@ impl Inventory {
         let (row, _) = missing
             .iter()
             .find(|(row, _)| (is_immediate || paired_rows.contains(row)) && any_in_store(&confirmed, row))?;
-        let mut finding = self.finding_on(file, row, Doubt::ReportsDiffer, false)?;
+        let mut finding = self.finding_on(file, row, Doubt::ReportsDiffer)?;
         finding.review.totals = [Reporter::Till, Reporter::Staff, Reporter::System]
             .map(|it| file.reported_by(it, Act::HandOver).of(row));
         finding.review.booked = booked.of(row);
@@ -90,14 +85,14 @@ impl Inventory {
         let collected = collected_rows(file);
         let missing = ordered.less(&confirmed);
 
-        // A small excess on a line is usually its real weight.
+        // A small excess on a line is usually its real weight, so other goods are those of at least twice the ordered quantity.
         let is_other = |row: &RowKey| {
             collected.contains(row) && rung_up.of(row) > 0 && rung_up.of(row) / 2 >= ordered.of(row)
         };
         let (row, _) = uncovered.iter().find(|(row, _)| is_other(row) && any_in_store(&missing, row))?;
         // If the missing units were all cancelled, no report is outstanding, and their refund is about to be paid.
         let is_urgent = !any_in_store(&self.order_units(ix, |line| line.confirmed).less(&confirmed), row);
-        self.finding_on(file, row, Doubt::PossibleSubstitute, is_urgent)
+        Some(Finding { is_urgent, ..self.finding_on(file, row, Doubt::PossibleSubstitute)? })
     }
 
     /// Detects a report that is paired with a scanning mistake. A till's return within minutes of its sale usually corrects a scan, and no
@@ -118,20 +113,20 @@ impl Inventory {
             };
             let late =
                 [returned, sold].into_iter().find(|line| line.tally.allotments.iter().any(is_late_pair));
-            late.filter(|_| last_ms.abs_diff(first_ms) <= EXCHANGE_LEAD_MS)
+            let is_correction = last_ms.abs_diff(first_ms) <= EXCHANGE_LEAD_MS;
+            late.filter(|_| is_correction)
         })?;
-        let mut finding = self.finding_on(file, line.row, Doubt::ReportsDiffer, true)?;
+        let mut finding = self.finding_on(file, line.row, Doubt::ReportsDiffer)?;
         finding.review.totals = line.tally.reporters_totals();
         finding.review.booked = line.tally.units();
         finding.review.act = line.act;
-        Some(finding)
+        Some(Finding { is_urgent: true, ..finding })
     }
 
     /// Detects an order whose deposit may need a partial refund, on its first cancelled line. See [`Self::may_owe_deposit`].
     pub(super) fn unsettled_deposit(&self, ix: OrderSlot, file: &OpenFile) -> Option<Finding> {
         let line = self.orders.get(ix).progress().cancellations.first()?.lines.first()?;
-        self.finding_on(file, &row_of(line), Doubt::DepositUnsettled, false)
-            .filter(|_| self.may_owe_deposit(ix))
+        self.finding_on(file, &row_of(line), Doubt::DepositUnsettled).filter(|_| self.may_owe_deposit(ix))
     }
 
     /// Whether a partly cancelled order was fulfilled on deposits alone, with no refund. They may exceed the price, which is unknown here.
@@ -144,10 +139,10 @@ impl Inventory {
             && order.refunds().is_empty()
     }
 
-    /// Builds a finding about `row`, dated at the file's latest report. Returns `None` if the file has no reports.
-    fn finding_on(&self, file: &OpenFile, row: &RowKey, doubt: Doubt, is_urgent: bool) -> Option<Finding> {
+    /// Builds a finding about `row` that is not urgent, dated at the file's latest report. Returns `None` if the file has no reports.
+    fn finding_on(&self, file: &OpenFile, row: &RowKey, doubt: Doubt) -> Option<Finding> {
         let subject = Some((self.document_id(file.document), row.store.clone(), row.item.clone()));
         let since_ms = file.content.reports.iter().map(|report| report.occurred_at_ms).max()?;
-        Some(Finding { review: Review { subject, doubt, ..Review::default() }, since_ms, is_urgent })
+        Some(Finding { review: Review { subject, doubt, ..Review::default() }, since_ms, is_urgent: false })
     }
 }

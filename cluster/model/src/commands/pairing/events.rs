@@ -1,5 +1,5 @@
 //! Adds a store event's report to the file of its order or its deliveries (its *document*), and books it. Goods without a document are
-//! booked at once as plain movements. If a document may still arrive, the event is tracked until then.
+//! booked at once as plain movements. If a document may still arrive, the event is *tracked* (kept in the state) and *pending* until then.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use crate::Conflict;
@@ -26,16 +26,16 @@ impl Inventory {
         first_booked: Option<Vec<(Seq, Option<ItemId>)>>,
     ) -> Result<EventResult, Refusal> {
         let (now, _) = self.clock.utc();
-        // A time that was accepted once stands, even if UTC has stepped back since.
-        let time = report.occurred_at.filter(|time| first_booked.is_some() || *time <= now);
+        let is_rebooking = first_booked.is_some();
+        // Ignore a time in the future. But a time that was accepted once stands, even if UTC has stepped back since.
+        let mut time = report.occurred_at.filter(|time| is_rebooking || *time <= now);
         // A new receipt cannot predate its shipment, so its time is raised. One that has waited keeps it: the shipment was entered late.
-        let shipped_at = match report.what {
-            EventKind::Delivery(Some(transfer)) if first_booked.is_none() => {
-                self.transfers.find(transfer).and_then(|ix| self.shipped_at(ix))
-            }
-            _ => None,
-        };
-        let time = time.map(|time| time.max(shipped_at.unwrap_or(time)));
+        if let EventKind::Delivery(Some(transfer)) = report.what
+            && !is_rebooking
+        {
+            let shipped_at = self.transfers.find(transfer).and_then(|ix| self.shipped_at(ix));
+            time = time.and(time.max(shipped_at));
+        }
         report.occurred_at = report.occurred_at.map(|_| time.unwrap_or(now));
         let mut lines = self.current_lines(&report.lines());
         report.goods = lines.iter().map(|line| (line.item.clone(), line.qty)).collect();
@@ -46,6 +46,7 @@ impl Inventory {
             self.find_and_expire_order(step, order);
         }
 
+        // File the report with the document that it names, or each of its lines with the deliveries that have its reference.
         let mut result = EventResult::default();
         let mut is_split = false;
         if let Some(mut filed) = FiledReport::of_event(id, &report, now) {
@@ -68,29 +69,27 @@ impl Inventory {
         // Book the lines that no document has taken.
         let mut event = TrackedEvent::default();
         if !lines.is_empty() {
-            event.booked = self.book_unfiled(step, &report, &lines, time, first_booked.is_some())?;
+            event.booked = self.book_unfiled(step, &report, &lines, time, is_rebooking)?;
             let is_covered = event.uncovered().next().is_none();
             result = EventResult { conflict: missing_document(&report).filter(|_| !is_covered), last: None };
-            let may_match = report.what == EventKind::Delivery(None) && report.reference.is_some();
-            event.is_pending = may_match || result.conflict.is_some();
+            let may_get_delivery = report.what == EventKind::Delivery(None) && report.reference.is_some();
+            event.is_pending = may_get_delivery || result.conflict.is_some();
             event = match first_booked {
                 Some(first_booked) => TrackedEvent { first_booked, ..event },
                 None => event.with_first_booking(self.clock.last_seq),
             };
         }
-        // A void finds the other deliveries with its reference through this record.
-        let is_shared = self.with_related_deliveries(Vec::from_iter(report.what.document())).len() > 2;
-        if event.is_pending
-            || is_split
-            || is_shared
-            || result.conflict.is_some()
-            || self.recent.events().get(id).is_some()
-        {
+        // Track the event if it waits or conflicts, or if a void will need its reference to find the other deliveries with parts of it.
+        // The list has a named delivery twice, so a third entry is another delivery.
+        let shares_reference = self.with_related_deliveries(Vec::from_iter(report.what.document())).len() > 2;
+        let needs_tracking = event.is_pending || result.conflict.is_some() || is_split || shares_reference;
+        if needs_tracking || self.recent.events().get(id).is_some() {
             report.occurred_at.get_or_insert(now);
             let last = self.clock.last_seq;
             let is_settled = result.conflict.is_none();
             self.track_event(step, id, TrackedEvent { report: Some(report.clone()), is_settled, ..event });
             self.pair_unannounced(step, &report);
+            // If pairing has written further records, the response must name the event's own last one.
             result.last = result.last.or((self.clock.last_seq > last).then_some(last));
         }
         Ok(result)
@@ -125,8 +124,8 @@ impl Inventory {
         let mut result = EventResult::default();
         for mut file in files {
             let explains_returns = file.explains_returns;
-            if let Some(report) =
-                file.report_mut(incoming.id).filter(|report| report.conflicts(explains_returns))
+            if let Some(report) = file.report_mut(incoming.id)
+                && report.conflicts(explains_returns)
             {
                 report.has_conflict = true;
                 result.conflict = Some(conflict);
@@ -154,8 +153,9 @@ impl Inventory {
             self.book_unpaired(step, file.document, receipt, incoming);
             return Some(EventResult::default());
         }
+        // File it with the newest delivery for now. Reconciling then divides it among all of them.
         file.content.reports.push(receipt.clone());
-        let mut files = self.open_deliveries(step, (row, reference), Some((newest, file)));
+        let mut files = self.open_deliveries(step, (row, reference), (newest, file));
         for (_, file) in &mut files {
             file.incoming = Some(incoming);
         }
@@ -180,7 +180,8 @@ impl Inventory {
             let units = line.qty.get();
             report.shares.insert(row_of(line), Share { units, covered: units.min(limit) });
         }
-        self.book_shares(step, document, &mut report, incoming.occurred_at, false);
+        let has_waited = false;
+        self.book_shares(step, document, &mut report, incoming.occurred_at, has_waited);
         self.notify_of_full_file(step, document, &report);
         report.is_covered()
     }
@@ -208,6 +209,7 @@ fn missing_document(report: &Report) -> Option<Conflict> {
         EventKind::Sale(Some(_)) | EventKind::Return(Some(_)) | EventKind::NamedSale(_) => {
             Some(Conflict::UnknownOrder)
         }
+        // `report_of_event` sets this sender on a return whose order reference has matched no order.
         EventKind::Return(None) if report.reporter == Sender::Staff => Some(Conflict::UnknownOrder),
         EventKind::Delivery(Some(_)) => Some(Conflict::UnknownTransfer),
         EventKind::Waste(Some(_)) => Some(Conflict::ExceedsBlock),

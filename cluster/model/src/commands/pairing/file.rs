@@ -1,8 +1,9 @@
 //! Loads and stores the *file* of an order or a transfer (a *document*): all reports of its hand-overs, returns and receipts.
 //!
 //! A command calls `open_file`, adds or removes a report, calls `reconcile` to update the bookings, and ends with `close_file`. A *marker*
-//! maps an event id or a ledger record to the document, so that a later void or reversal can find the file.
+//! maps an event id or a ledger record to the document, so that a void or a reversal can find the file. [`super`] defines the other terms.
 
+use super::shares::sum_by_row;
 use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
 use crate::tables::recent::events::{EventKind, Report, Sender};
@@ -47,28 +48,23 @@ pub struct IncomingReport {
 }
 
 impl OpenFile {
+    pub(super) fn reports_of(&self, act: Act) -> impl Iterator<Item = &FiledReport> + Clone {
+        self.content.reports.iter().filter(move |it| it.act == act)
+    }
+
     pub(super) fn reported_by(&self, reporter: Reporter, act: Act) -> Units {
         self.reported_from(reporter as usize, act)
     }
 
     /// Sums, by row, the goods in the reports of `act` from one [`FiledReport::source`].
     pub(super) fn reported_from(&self, source: usize, act: Act) -> Units {
-        let mut units = Units::default();
-        for report in self.content.reports.iter().filter(|it| it.source() == source && it.act == act) {
-            for line in &report.goods {
-                units.add(&row_of(line), line.qty.get());
-            }
-        }
-        units
+        let goods = self.reports_of(act).filter(|it| it.source() == source).flat_map(|it| &it.goods);
+        sum_by_row(goods.map(|line| (row_of(line), line.qty.get())))
     }
 
     /// Sums, by row, the reported units that are booked on the document itself and not as plain movements.
     pub fn covered(&self, act: Act) -> Units {
-        let mut units = Units::default();
-        for (row, share) in self.content.reports.iter().filter(|it| it.act == act).flat_map(|it| &it.shares) {
-            units.add(row, share.covered);
-        }
-        units
+        sum_by_row(self.reports_of(act).flat_map(|it| &it.shares).map(|(row, share)| (row, share.covered)))
     }
 
     pub(super) fn report_mut(&mut self, id: u128) -> Option<&mut FiledReport> {
@@ -245,10 +241,10 @@ impl Inventory {
         debug_assert!(file.adopted.is_empty(), "an event is either filed or waiting");
         debug_assert!(file.content.reports.len() <= MAX_REPORTS, "a file stays within its limit");
         let document = file.document;
-        let incoming = file.incoming;
-        if let Some(IncomingReport { id, last, .. }) = incoming
+        if let Some(IncomingReport { id, last, .. }) = file.incoming
             && let Some(report) = file.report_mut(id)
         {
+            // Remember the records by which the sender can reverse the report, even after a rebooking. `last` stands for all of it.
             if report.first_booked.is_empty() {
                 let others = report.booked.iter().filter(|it| Some(it.seq) != last);
                 report.first_booked = others.map(|it| (it.seq, Some(it.row.item.clone()))).collect();
@@ -262,14 +258,13 @@ impl Inventory {
             let is_ready =
                 |it: &Record| matches!(it, Record::Order(event) if event.kind == OrderEventKind::Ready);
             let ends_ready = step.records.iter().rfind(|it| Some(it.seq()) <= last).is_some_and(is_ready);
-            if let Some(last) =
-                last.filter(|_| ends_ready || report.booked.iter().all(|it| it.document.is_none()))
-            {
+            let needs_marker = ends_ready || report.booked.iter().all(|it| it.document.is_none());
+            if let Some(last) = last.filter(|_| needs_marker) {
                 self.mark_document(filed_record_id(last), document);
             }
         }
         self.store_file(step, &file);
-        incoming?.last
+        file.incoming?.last
     }
 
     /// Records that `marker` belongs to `document`. It is stored in the table of event ids, so it is archived like the event's own id.

@@ -1,7 +1,8 @@
 //! The command that records that an order's committed units have left their stores. Units that another reporter has already handed over are
-//! paired with that report, and not booked again.
+//! paired with that report, and not booked again. [`super`] defines the terms. *Open* units are reserved and not yet fulfilled.
 
 use super::file::{DocumentSlot, OpenFile};
+use super::shares::sum_by_row;
 use crate::commands::booking::units::line_of;
 use crate::commands::orders::fulfillment::FulfilRequest;
 use crate::commands::prelude::*;
@@ -57,7 +58,9 @@ impl<'a> Handler<'a> for Fulfil<'a> {
             return state.fulfil(step, cx.by, ix, request, conditions);
         }
         let order = state.orders.get(ix);
-        if order.awaits_fulfillment() && !order.is_cleared_to_leave() && !request.taking.timing.is_fact() {
+        // A withheld order refuses permission to hand its goods over, but must accept the fact that they have left.
+        let is_withheld = order.awaits_fulfillment() && !order.is_cleared_to_leave();
+        if is_withheld && !request.taking.timing.is_fact() {
             return Err(order.conflict());
         }
         let first = step.records.len();
@@ -66,22 +69,20 @@ impl<'a> Handler<'a> for Fulfil<'a> {
         report.part = Some((OrderPart::Fulfillment(request.id.clone()), state.content(&request)));
         report.is_whole = request.lines.is_none();
         // A named reporter's `open_qty` condition also passes if it includes the units that only others have reported.
-        if report.is_stated
-            && conditions.open_qty.is_some()
-            && conditions.open_qty == Some(state.unreported_units(ix, &file, &report, request.lines))
-        {
+        let is_unreported = |qty| qty == state.unreported_units(ix, &file, &report, request.lines);
+        if report.is_stated && conditions.open_qty.is_some_and(is_unreported) {
             conditions.open_qty = None;
         }
         let scope = cx.by.is_scoped.then(|| step.scope_of(cx.by.actor));
-        let needs_tally = state.plan_fulfillment(ix, &mut file, &mut report, request.lines, scope)?
+        let needs_pairing = state.plan_fulfillment(ix, &mut file, &mut report, request.lines, scope)?
             && state.check_conditions(conditions, state.hold_of(ix), request.lines).is_ok();
-        if needs_tally {
+        if needs_pairing {
             state.check_goods(&report.goods, MovementKind::Sold)?;
             state.tally_order_request(step, ix, &mut file, report, None);
         } else {
             state.fulfil(step, cx.by, ix, request, conditions)?;
             state.file_booked_request(step, first, &mut file, report);
-            state.reconcile_if_shared(step, &mut file);
+            state.reconcile_if_shared(step, ix, &mut file);
         }
         Ok(Success { last: state.close_file(step, file), ..Success::applied(ix) })
     }
@@ -115,8 +116,9 @@ impl Inventory {
         scope: Option<&[StoreId]>,
     ) -> Result<bool, Refusal> {
         let order = self.orders.get(ix);
-        let is_report = report.is_stated || report.is_dated;
-        if !is_report || !self.is_committed(ix) {
+        // A request that names its reporter or its time may describe units that someone else has already fulfilled.
+        let may_be_duplicate = report.is_stated || report.is_dated;
+        if !may_be_duplicate || !self.is_committed(ix) {
             self.check_awaits_fulfillment(ix)?;
         }
         lines.map(merge_lines).transpose()?;
@@ -125,29 +127,29 @@ impl Inventory {
         let is_open =
             order.awaits_fulfillment() && report.goods.iter().all(|it| it.qty.get() <= open.of(&row_of(it)));
         let is_first = file.content.reports.is_empty() && report.reporter != Reporter::Till;
-        if (is_open && is_first) || !(is_open || is_report) || !self.has_room(file, report.goods.len()) {
+        let may_pair = if is_open { !is_first } else { may_be_duplicate };
+        if !may_pair || !self.has_room(file, report.goods.len()) {
             return Ok(false);
         }
-        // The caller's scope was checked only for open units, so the stores of other units are checked here.
+        // Find the units that this reporter may still report. The caller's scope was checked only for open units, so check it again.
         let is_in_scope = |store: &StoreId| scope.is_none_or(|stores| stores.contains(store));
         let mut ordered = self.order_units(ix, |line| line.reserved + line.confirmed);
-        // Goods that left before a cancellation are gone all the same.
+        // Goods that left before a cancellation, or before the order moved them to another store, are gone all the same.
         if report.is_dated && (lines.is_some() || !ordered.iter().any(|(row, _)| is_in_scope(&row.store))) {
             ordered = self.order_units(ix, |line| line.granted);
         }
         if lines.is_some() && (report.is_dated || order.awaits_fulfillment()) {
-            for (row, qty) in self.units_in(&order.tagged.rare.moved_out).iter() {
-                ordered.add(row, qty);
-            }
+            ordered = sum_by_row(ordered.iter().chain(self.units_in(&order.tagged.rare.moved_out).iter()));
         }
         let mut unreported = ordered.less(&file.reported_by(report.reporter, Act::HandOver));
         if !report.is_stated {
             unreported = unreported.less(&self.unfiled_hand_overs(ix, file));
         }
-        if is_open && self.added_units(file, report) == self.by_item(&self.units_in(&report.goods)) {
+        if is_open && !self.is_paired(&self.added_units(file, report), report) {
             return Ok(false);
         }
         let limit_of = |line: &Line| unreported.of(&row_of(line)).max(open.of(&row_of(line)));
+        // A request without lines stands for as much as it may report.
         if lines.is_none() {
             let mut rows = if is_open { open.lines() } else { unreported.lines() };
             rows.retain(|line| is_in_scope(&line.store));

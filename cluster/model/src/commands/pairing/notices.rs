@@ -23,10 +23,12 @@ const FAR_APART_MS: u64 = 5 * 24 * 60 * 60_000;
 /// The most notices that come due in one entry.
 const REVIEWS_PER_ENTRY: usize = 64;
 
+/// A document's line with the tally of its reports.
 pub struct TalliedLine<'a> {
     pub act: Act,
     pub row: &'a RowKey,
     pub tally: &'a Tally,
+    /// Whether more units may still move, so that two reports are more likely to be two acts.
     pub is_open: bool,
 }
 
@@ -71,7 +73,7 @@ fn letter_of(code: &str, document: ArchiveId) -> DeadLetterId {
 
 impl Inventory {
     /// Raises the document's notice `code`. `text` continues a sentence that starts with the document's kind and id.
-    fn notify_about(
+    pub(super) fn notify_about(
         &self,
         step: &mut Step,
         code: &'static str,
@@ -180,11 +182,12 @@ impl Inventory {
             substitutions.filter(|(packed, paid)| packed != paid).map(|(_, paid)| self.final_id(paid)),
         );
         // Skip hand-over events other than a till's, because their conflict raises a notice of its own.
-        let reports = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
-        let unnoticed = reports.filter(|it| it.event.is_none() || it.reporter == Reporter::Till);
+        let unnoticed =
+            file.reports_of(Act::HandOver).filter(|it| it.event.is_none() || it.reporter == Reporter::Till);
         let stray = unnoticed.flat_map(|it| it.shares.keys()).find(|row| {
             let item = self.final_id(&row.item);
-            uncovered.of(row) > 0 && (everywhere.of(item) > ordered.of(row) || replaced.contains(item))
+            let is_ordered_elsewhere = everywhere.of(item) > ordered.of(row);
+            uncovered.of(row) > 0 && (is_ordered_elsewhere || replaced.contains(item))
         });
         let document = self.document_id(file.document);
         let found = stray.map(content_hash);
@@ -205,14 +208,6 @@ impl Inventory {
                 "has too many reports to pair, so further ones are booked as further goods. Count its items";
             let document = self.document_id(document);
             self.notify_about(step, "too_many_reports", document, (&line.store, &line.item), text);
-        }
-    }
-
-    pub(super) fn notify_of_early_sale(&self, step: &mut Step, order: OrderId, report: &Report) {
-        if let Some((item, _)) = report.goods.first() {
-            let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
-            let document = ArchiveId::Order(order);
-            self.notify_about(step, "sale_before_order", document, (&report.store, item), text);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The command that records the arrival of all or part of a transfer or an expected delivery.
+//! The command that records the arrival of all or part of a transfer or an expected delivery. [`super`] defines the terms of pairing.
 
 use super::booking::deliveries::expected_units;
 use super::file::{DocumentSlot, OpenFile};
@@ -46,7 +46,6 @@ impl<'a> Handler<'a> for ReceiveTransfer {
         let Self { qty, allow_excess, mut conditions, .. } = *self;
         let ix = cx.transfer(self.transfer)?;
         state.check_is_shipped(ix)?;
-
         if !state.rules().filed_reports {
             return state.receive_transfer(step, cx.by, ix, qty, allow_excess, conditions);
         }
@@ -57,6 +56,7 @@ impl<'a> Handler<'a> for ReceiveTransfer {
         let open = state.transfers.get(ix).in_transit();
         let row = state.row_key(state.transfers.get(ix).to);
         let unreported = open + file.reported_by_others(report.reporter, Act::Receipt).of(&row);
+        // A named reporter's `open_qty` condition also passes if it includes the units that only others have reported.
         if report.is_stated && conditions.open_qty == Some(unreported) {
             conditions.open_qty = None;
         }
@@ -92,8 +92,9 @@ impl Inventory {
         let transfer = self.transfers.get(ix);
         let row = self.row_key(transfer.to);
         let open = transfer.in_transit();
-        let all = if open == 0 && transfer.shortfall == 0 { transfer.received } else { open };
-        let qty = request.qty.map_or(all, Quantity::get);
+        // Without a quantity, the receipt is for the units in transit, or else confirms those of a complete transfer.
+        let is_complete = open == 0 && transfer.shortfall == 0;
+        let qty = request.qty.map_or(if is_complete { transfer.received } else { open }, Quantity::get);
         report.goods = Vec::from_iter(line_of(&row, qty));
         report.allows_excess = request.allow_excess;
         let is_paired = self.added_units(file, report).of(self.final_id(&row.item)) < qty;
@@ -106,6 +107,8 @@ impl Inventory {
         if request.qty.is_none() {
             report.goods = Vec::from_iter(line_of(&row, unreported.max(open)));
         }
-        qty <= open || request.allow_excess || ((report.is_stated || report.is_dated) && qty <= unreported)
+        // A request that names its reporter or its time may repeat units that others have already received.
+        let is_duplicate = (report.is_stated || report.is_dated) && qty <= unreported;
+        qty <= open || request.allow_excess || is_duplicate
     }
 }

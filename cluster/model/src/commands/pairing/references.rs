@@ -84,7 +84,7 @@ impl Inventory {
             let before_order_ms =
                 placed.zip(report.occurred_at).map_or(0, |(placed, sold)| placed.0.saturating_sub(sold.0));
             let fit = self.fit(ix, report);
-            // Among orders that still wait for the goods, the oldest wins. Among the others, the newest wins.
+            // An order that ended long ago comes last. Among those that wait for the goods, the oldest wins, and otherwise the newest.
             let is_waiting = fit == Fit::UnreportedUnits || is_return;
             let is_stale = !is_return && self.ended_long_before(ix, report);
             let rank = (is_stale, fit, placed.filter(|_| is_waiting), Reverse(placed), id);
@@ -141,8 +141,11 @@ impl Inventory {
             && report.what == EventKind::Sale(None)
             && let Some(receipt) = &report.reference
             && let Some(order) = self.best_order(report, receipt, Fit::UnreportedUnits, ZONE_TOLERANCE_MS)
+            && let Some((item, _)) = report.goods.first()
         {
-            self.notify_of_early_sale(step, order, report);
+            let text = "has the number of a receipt from hours before it, which was booked as a plain sale. Check the till's clock";
+            let document = ArchiveId::Order(order);
+            self.notify_about(step, "sale_before_order", document, (&report.store, item), text);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The steps that the commands `Fulfil`, `TakeBack` and `ReceiveTransfer` share to add their request to a document's file of reports.
 //!
 //! A request whose units are all new is booked directly and then filed. One that overlaps other reports is filed first, and reconciling the
-//! file books its share.
+//! file books its share. [`super`] defines the terms.
 
 use super::file::{DocumentSlot, IncomingReport, OpenFile};
 use super::shares::tally::tallied_units;
@@ -57,6 +57,11 @@ impl Inventory {
         with_report.less(&units(file))
     }
 
+    /// Whether other reports account for some of the goods of `report`, given its [`Self::added_units`].
+    pub(super) fn is_paired(&self, added: &Units<ItemId>, report: &FiledReport) -> bool {
+        *added != self.by_item(&self.units_in(&report.goods))
+    }
+
     /// Refuses goods whose booking would take a total of their row out of range.
     pub(super) fn check_goods(&self, goods: &[Line], kind: MovementKind) -> Result<(), Refusal> {
         goods.iter().try_for_each(|line| {
@@ -89,14 +94,9 @@ impl Inventory {
         }
     }
 
-    /// Reconciles the file only if that can change anything. Most orders have a single report, which leaves nothing to pair.
-    pub(super) fn reconcile_if_shared(&mut self, step: &mut Step, file: &mut OpenFile) {
-        let needs_review = match file.document {
-            DocumentSlot::Order(ix) => {
-                self.orders.get(ix).tagged.has_early_returns || self.may_owe_deposit(ix)
-            }
-            DocumentSlot::Transfer(_) => false,
-        };
+    /// Reconciles an order's file only if that can change anything. Most orders have a single report, which leaves nothing to pair.
+    pub(super) fn reconcile_if_shared(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile) {
+        let needs_review = self.orders.get(ix).tagged.has_early_returns || self.may_owe_deposit(ix);
         if file.content.reports.len() > 1 || !file.adopted.is_empty() || needs_review {
             self.reconcile(step, file);
         }
@@ -113,11 +113,10 @@ impl Inventory {
     ) {
         file.content.reports.push(report.clone());
         self.reconcile(step, file);
-        let Some((part, content)) =
-            report.part.clone().filter(|(part, _)| self.orders.get(ix).part(part).is_none())
-        else {
+        let Some((part, content)) = report.part.clone() else { return };
+        if self.orders.get(ix).part(&part).is_some() {
             return;
-        };
+        }
         let now = self.clock.now;
         let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| {

@@ -1,5 +1,5 @@
 //! Removes a report from its document's file, for a void (which names an event) or a reversal (which names a ledger record). The file is
-//! then reconciled, so that reports which were paired with the removed one book those units themselves.
+//! then reconciled, so that reports which were paired with the removed one book those units themselves. [`super`] defines the terms.
 
 use super::booking::{Unbooking, reversible_groups};
 use super::file::{DocumentSlot, OpenFile};
@@ -21,6 +21,7 @@ struct Selection {
 }
 
 impl Inventory {
+    /// The stored files of those `documents` that are in memory, each once.
     fn files_of(&self, documents: &mut dyn Iterator<Item = ArchiveId>) -> Vec<OpenFile> {
         let slots = set_of(documents).into_iter().filter_map(|id| self.find_document(id));
         slots.map(|slot| self.stored_file(slot)).collect()
@@ -58,6 +59,7 @@ impl Inventory {
         event: &mut TrackedEvent,
     ) -> Result<(), Refusal> {
         let mut files = self.files_with_event(step, id);
+        // Validate every part of the report before changing any, and collect its goods from all files.
         let mut goods = self.reported_goods(event);
         for report in files.iter().flat_map(|file| &file.content.reports).filter(|report| report.id == id) {
             self.check_can_unbook(step, report)?;
@@ -69,6 +71,7 @@ impl Inventory {
         if let Some(report) = event.report.as_mut().filter(|_| !files.is_empty()) {
             report.goods = goods;
         }
+        // Reverse what was booked without a document, and then each file's part.
         self.unbook(step, by, id, event, Some(void))?;
         for file in &mut files {
             let picks = self.suspend_picks(file.document, file.content.reports.len() > 1);
@@ -109,38 +112,45 @@ impl Inventory {
     }
 
     /// Determines which report of `file`, and which of its movements and rows, a reversal of the record `named` removes. `found` are the
-    /// movements that the leader looked up. If the report has been rebooked since, it is recognised by its `first_booked` records.
+    /// movements that the leader looked up.
     fn select(&self, file: &OpenFile, named: Seq, found: &[Original]) -> Option<Selection> {
         let reports = &file.content.reports;
         let found = set_of(found.iter().map(|it| it.seq));
         let is_found = |original: &Original| found.contains(&original.seq);
-        if let Some(position) = reports.iter().position(|report| report.booked.iter().any(is_found)) {
-            let report = &reports[position];
-            // The record in a request's response, or its order event, stands for the whole request, including the uncovered units.
-            let names_all = !found.contains(&named) || report.first_booked.contains(&(named, None));
-            let is_taken = |original: &Original| is_found(original) || (names_all && report.part.is_some());
-            let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_taken);
-            let is_whole = rest.is_empty() && names_all;
-            let touched = set_of(originals.iter().map(|it| self.current_row(&it.row)));
-            let staying = set_of(rest.iter().map(|it| self.current_row(&it.row)));
-            // A share without a movement is that of an immediate order.
-            let is_prepaid = |row: &RowKey| {
-                report.booked.iter().all(|it| it.document.is_none())
-                    && report.shares.get(row).is_some_and(|it| it.covered > 0)
-            };
-            let is_removed = |row: &RowKey| {
-                (is_whole || touched.contains(row)) && !staying.contains(row) && !is_prepaid(row)
-            };
-            let rows = report.goods.iter().map(row_of).filter(is_removed).collect();
-            return Some(Selection { position, originals, rows });
-        }
-        // The report has been booked again since, or has never booked anything.
-        let is_named = |seq: &Seq| *seq == named || found.contains(seq);
+        let Some(position) = reports.iter().position(|report| report.booked.iter().any(is_found)) else {
+            return self.select_by_first_booking(reports, |seq| *seq == named || found.contains(seq));
+        };
+        let report = &reports[position];
+        // The record in a request's response, or its order event, stands for the whole request, including the uncovered units.
+        let names_all = !found.contains(&named) || report.first_booked.contains(&(named, None));
+        let is_taken = |original: &Original| is_found(original) || (names_all && report.part.is_some());
+        let (originals, rest): (Vec<_>, Vec<_>) = report.booked.iter().cloned().partition(is_taken);
+        let is_whole = rest.is_empty() && names_all;
+        let touched = set_of(originals.iter().map(|it| self.current_row(&it.row)));
+        let staying = set_of(rest.iter().map(|it| self.current_row(&it.row)));
+        // A covered share without a movement on the document is that of an immediate order, whose payment has sold the goods.
+        let is_prepaid = |row: &RowKey| {
+            report.booked.iter().all(|it| it.document.is_none())
+                && report.shares.get(row).is_some_and(|it| it.covered > 0)
+        };
+        let is_removed =
+            |row: &RowKey| (is_whole || touched.contains(row)) && !staying.contains(row) && !is_prepaid(row);
+        let rows = report.goods.iter().map(row_of).filter(is_removed).collect();
+        Some(Selection { position, originals, rows })
+    }
+
+    /// Selects from a report that has been rebooked since, or has never booked anything, by the records that its sender knows.
+    fn select_by_first_booking(
+        &self,
+        reports: &[FiledReport],
+        is_named: impl Fn(&Seq) -> bool,
+    ) -> Option<Selection> {
         let position =
             reports.iter().position(|report| report.first_booked.iter().any(|(seq, _)| is_named(seq)))?;
         let report = &reports[position];
         let named_records = report.first_booked.iter().filter(|(seq, _)| is_named(seq));
         let items = set_of(named_records.map(|(_, item)| item.as_ref().map(|item| self.final_id(item))));
+        // A record without an item stands for the whole report.
         let is_selected =
             |row: &RowKey| items.contains(&None) || items.contains(&Some(self.final_id(&row.item)));
         let rows = Vec::from_iter(report.goods.iter().map(row_of).filter(is_selected));
@@ -160,6 +170,7 @@ impl Inventory {
         if let Some(earlier) =
             files.iter().flat_map(|it| &it.content.retractions).find(|it| it.named == request.seq)
         {
+            // The record is already reversed. A request with the same reason is a retry, and gets the same response.
             let row = earlier.row.as_ref().map(|row| self.current_row(row));
             let row = row.and_then(|row| self.find_row(&row.store, &row.item));
             let row = row.filter(|_| earlier.content == content_hash(&request.reason));
@@ -181,6 +192,7 @@ impl Inventory {
         found: &[Original],
         mut selected: Vec<(Selection, OpenFile)>,
     ) -> Decision {
+        // Validate. The response shows the last of the affected rows that still exists.
         let mut response_row = None;
         for (selection, file) in &selected {
             self.check_retractable(step, file, selection)?;
@@ -190,7 +202,7 @@ impl Inventory {
                 rows.filter_map(|row| self.find_row(&row.store, &row.item)).next_back().or(response_row);
         }
         let response_row = response_row.ok_or(irreversible(Irreversible::RowRemoved))?;
-        // The components of a kit may still wait for their deliveries.
+        // Some components of a kit may still wait for their deliveries. They are in no file, so reverse them separately.
         let is_waiting = |original: &&Original| {
             let tracked = self.recent.event_with(original.seq);
             tracked.is_some_and(|(_, event)| event.standing().any(|it| it.seq == original.seq))
@@ -201,6 +213,7 @@ impl Inventory {
         let before = self.clock.last_seq;
         self.book_reversals(step, by, &planned, None, content);
         self.drop_reversed(step, &waiting);
+        // Take each selection out of its report, and let the other reports book the units that were paired with it.
         let mut last = Seq(0);
         for (selection, file) in &mut selected {
             let picks = self.suspend_picks(file.document, file.content.reports.len() > 1);
@@ -213,7 +226,8 @@ impl Inventory {
             self.reconcile(step, file);
             self.resume_picks(step, picks);
         }
-        let at_ms = selected[0].1.content.reports[selected[0].0.position].occurred_at_ms;
+        let (selection, file) = &selected[0];
+        let at_ms = file.content.reports[selection.position].occurred_at_ms;
         for (_, file) in &mut selected {
             let row = Some(self.row_key(response_row));
             file.content.retractions.push(Retraction { named: request.seq, content, last, row });
@@ -282,6 +296,7 @@ impl Inventory {
         report.shares.retain(|row, share| share.units > 0 && goods.of(row) > 0);
         report.goods =
             report.goods.iter().map(row_of).filter_map(|row| line_of(&row, goods.of(&row))).collect();
+        // Reusing the id of a reversed request is a conflict, and not a retry.
         if let (DocumentSlot::Order(ix), Some((_, content))) = (file.document, &mut report.part) {
             *content = REVERSED_CONTENT;
             self.keep_request_id(ix, report);

@@ -61,7 +61,6 @@ impl<'a> Handler<'a> for TakeBack<'a> {
             return state.record_return(step, by, ix, returned, cx.timing);
         }
         let first = step.records.len();
-
         let content = state.content(&returned);
         // Units that have never left with the order are refused, even if a store has reported them.
         let has_left = state
@@ -78,7 +77,7 @@ impl<'a> Handler<'a> for TakeBack<'a> {
         report.block = request.block;
 
         let new_units = state.added_units(&mut file, &report);
-        let is_paired = new_units != state.by_item(&state.units_in(&report.goods));
+        let is_paired = state.is_paired(&new_units, &report);
         let is_returnable = new_units.less(&state.by_item(&state.returnable_units(ix))).is_empty();
         if has_left && is_paired && is_returnable && state.has_room(&file, report.goods.len()) {
             // Other reports account for some of the units, so book only this report's share.
@@ -93,9 +92,10 @@ impl<'a> Handler<'a> for TakeBack<'a> {
                 state.block_returned(step, by, (block, content), arrived.lines());
             }
         } else {
+            // Book or refuse it as an ordinary return, with no paired units.
             state.take_back(step, by, ix, returned, (&request.lines, &[]))?;
             state.file_booked_request(step, first, &mut file, report);
-            state.reconcile_if_shared(step, &mut file);
+            state.reconcile_if_shared(step, ix, &mut file);
         }
         Ok(Success { last: state.close_file(step, file), ..Success::applied(ix) })
     }

@@ -1,5 +1,5 @@
 //! Stores a document's file of reports, and publishes each reporter's totals on the document. A client needs those totals to tell goods
-//! that others have already reported from additional goods.
+//! that others have already reported from additional goods. [`super`] defines the terms.
 
 use super::file::{DocumentSlot, OpenFile};
 use crate::commands::prelude::*;
@@ -16,8 +16,7 @@ impl OpenFile {
         let mut added = Units::default();
         for reporter in [Reporter::System, Reporter::Staff, Reporter::Till] {
             let is_sale = reporter == Reporter::Till && act == Act::HandOver;
-            let own =
-                self.content.reports.iter().filter(|it| it.source() == reporter as usize && it.act == act);
+            let own = self.reports_of(act).filter(|it| it.source() == reporter as usize);
             let unstated =
                 set_of(own.filter(|it| !it.is_stated && !is_sale).flat_map(|it| &it.goods).map(row_of));
             for (row, total) in self.reported_by(reporter, act).iter() {
@@ -89,6 +88,7 @@ impl Inventory {
         if !order.awaits_fulfillment() {
             return self.raise_version(ix);
         }
+        // The empty event looks like a fulfillment if a report was added, and otherwise like a reversal.
         let incoming =
             file.incoming.and_then(|incoming| file.content.reports.iter().rfind(|it| it.id == incoming.id));
         let id = unused_id(incoming.and_then(|it| it.event.as_ref()), FulfillmentId::new, |id| {
@@ -145,6 +145,7 @@ impl Inventory {
     }
 }
 
+/// The records that were written since `file` was opened, newest first.
 fn records_since<'a>(step: &'a Step, file: &'a OpenFile) -> impl Iterator<Item = &'a Record> {
     step.records.iter().rev().take_while(|record| record.seq() > file.opened_at)
 }

@@ -67,6 +67,7 @@ impl Inventory {
             }
             DocumentSlot::Order(_) | DocumentSlot::Transfer(_) => {}
         }
+        // The event's shares are its movements and its hand-overs for an immediate order. Its goods also include the paired units.
         let booked =
             filed.booked.iter().map(|it| (it.row.clone(), it.delta.unsigned_abs(), it.document.is_some()));
         let prepaid = event.handed_over.iter().map(|line| (self.row_key(line.row), line.qty, true));
@@ -105,6 +106,7 @@ impl Inventory {
             if let Some(reported) = &event.report {
                 self.track_prepaid(step, id, reported.clone(), std::mem::take(&mut event.handed_over));
             }
+            // The event goes on waiting only with the goods that this document has not taken.
             event.booked.retain(|it| !it.is_reversed && !adopted.contains(&it.seq));
             let goods = self.units_in(&report.goods);
             event.paired.retain(|(row, _)| goods.of(&self.row_key(self.current_slot(*row))) == 0);
@@ -120,6 +122,7 @@ impl Inventory {
         let reports = file.content.reports.iter_mut();
         for report in reports.filter(|it| it.has_conflict && !it.conflicts(file.explains_returns)) {
             report.has_conflict = false;
+            // Tracking the event as settled closes its notice, whose id derives from the event's report.
             let mut event = self.recent.events().get(report.id).cloned().unwrap_or_default();
             if event.report.is_none() {
                 event.report = report.goods.first().map(|line| report.as_event(&line.store, document));

@@ -6,6 +6,7 @@ use crate::commands::booking::units::line_of;
 use crate::commands::orders::fulfillment::FulfilRequest;
 use crate::commands::orders::returns::OrderReturn;
 use crate::commands::pairing::file::DocumentSlot;
+use crate::commands::pairing::shares::sum_by_row;
 use crate::commands::prelude::*;
 use crate::commands::reversals::documents::unused_id;
 use crate::tables::recent::events::{EventKind, PrepaidLine, Report};
@@ -13,7 +14,7 @@ use crate::tables::recent::keys::DerivedId;
 use crate::tables::reports::{Act, FiledReport};
 use crate::{FulfillmentId, ReturnId, ReturnRequest};
 
-/// The picks of an order while its hand-overs are booked again, which must not use them up a second time.
+/// An order's *picks* (its units that staff have already collected from the shelves), while its hand-overs are booked again.
 pub struct SuspendedPicks {
     order: OrderSlot,
     picks: Vec<Line>,
@@ -113,6 +114,7 @@ impl Inventory {
                 self.orders.get(ix).returns().iter().any(|part| part.id == *id)
             }),
         };
+        // Leave the destination out if the report has only assumed it, and all units go back to where they left from.
         let to = to
             .filter(|to| !report.is_store_assumed || origins.iter().any(|line| line.store != **to))
             .cloned();
@@ -136,16 +138,16 @@ impl Inventory {
     ) -> Option<Vec<Line>> {
         let destination = self.row_key(self.transfers.get(ix).to);
         let line = lines.iter().find(|line| row_of(line) == destination)?;
-        self.receive_transfer(step, report.by(), ix, Some(line.qty), true, Conditions::default()).ok()?;
+        // The caller has already limited the share to what the transfer may take.
+        let allow_excess = true;
+        self.receive_transfer(step, report.by(), ix, Some(line.qty), allow_excess, Conditions::default())
+            .ok()?;
         Some(vec![line.clone()])
     }
 
+    /// By row, the units that have left with the order and have not come back.
     pub(crate) fn returnable_units(&self, ix: OrderSlot) -> Units {
-        let mut units = Units::default();
-        for (row, qty) in self.returnable(ix) {
-            units.add(&self.row_key(row), qty);
-        }
-        units
+        sum_by_row(self.returnable(ix).into_iter().map(|(row, qty)| (self.row_key(row), qty)))
     }
 
     /// Keeps a request's retry recognisable after its report was rebooked. Drops the older, emptied fulfillments or returns with the

@@ -55,12 +55,14 @@ impl Inventory {
         }
         let wanted = shares_of(&file.content.reports, &tallies, &mut |row, qty| capacity.take(row, qty));
         self.rebook_reports(step, file, Act::Receipt, wanted);
+        // Pass the result on to the arrival checks. A total of exactly twice the expected units suggests a double entry.
         let transfer = self.transfers.get(ix);
         let movements = file.content.reports.iter().flat_map(|it| &it.booked).map(|it| it.seq).collect();
         let is_doubled = totals.iter().any(|&total| total > 0 && total == 2 * expected_units(transfer));
         let paperwork = if is_doubled { Paperwork::DoubledDocument } else { Paperwork::Document };
         let totals = tallies.get(&destination).map_or([0; 3], Tally::reporters_totals);
         step.arrival_changes.push((transfer.to, ArrivalChange::Tallied { movements, totals, paperwork }));
+        // Reports that are far apart may be separate arrivals if this delivery, or another with its reference, is still in transit.
         let others =
             || transfer.tagged.reference.iter().flat_map(|it| self.transfers.with_reference(transfer.to, it));
         let may_be_next = tallies.values().any(|tally| tally.apart_ms > NEXT_DELIVERY_MS);
@@ -84,12 +86,10 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         (row, reference): (RowSlot, &Reference),
-        opened: Option<(TransferSlot, OpenFile)>,
+        mut opened: (TransferSlot, OpenFile),
     ) -> DeliveryFiles {
-        let mut files = Vec::from_iter(opened);
-        for (_, file) in &mut files {
-            self.finish_adoption(step, file);
-        }
+        self.finish_adoption(step, &mut opened.1);
+        let mut files = vec![opened];
         for ix in Vec::from_iter(self.transfers.with_reference(row, reference)) {
             if files.iter().all(|(known, _)| *known != ix) {
                 let mut file = self.open_file(DocumentSlot::Transfer(ix));
@@ -110,7 +110,7 @@ impl Inventory {
     ) -> DeliveryFiles {
         let transfer = self.transfers.get(ix);
         let mut files = match transfer.tagged.reference.clone() {
-            Some(reference) => self.open_deliveries(step, (transfer.to, &reference), Some((ix, file))),
+            Some(reference) => self.open_deliveries(step, (transfer.to, &reference), (ix, file)),
             None => vec![(ix, file)],
         };
         self.reconcile_deliveries(step, &mut files, at_ms);
@@ -142,20 +142,20 @@ impl Inventory {
         files.into_iter().filter_map(|(_, file)| self.close_file(step, file)).max()
     }
 
-    /// Redistributes the reference-only receipts near `at_ms` among the deliveries in `files`. It takes their goods out of all files, then
-    /// assigns them again in order of occurrence. The caller books the result.
-    fn divide_receipts(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
-        let row = self.row_key(self.transfers.get(files[0].0).to);
-        // By receipt id: the report, its total units, and the position of the last delivery that had a part of it (its `home`).
-        let mut receipts: BTreeMap<u128, (FiledReport, u64, usize)> = BTreeMap::new();
+    /// Takes the goods of the reference-only receipts near `at_ms` out of `files`. Returns, in order of occurrence, each receipt with its
+    /// total units and its *home*: the position of the last delivery that had a part of it. An irreversible part stays where it is.
+    fn collect_receipts(
+        &self,
+        step: &Step,
+        files: &mut DeliveryFiles,
+        at_ms: i64,
+    ) -> Vec<(FiledReport, u64, usize)> {
+        let mut receipts = BTreeMap::new();
         for (position, (_, file)) in files.iter_mut().enumerate() {
             for part in &mut file.content.reports {
                 let is_near = part.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS;
-                if part.is_by_reference
-                    && is_near
-                    && !part.goods.is_empty()
-                    && self.check_can_unbook(step, part).is_ok()
-                {
+                let may_move = part.is_by_reference && is_near && !part.goods.is_empty();
+                if may_move && self.check_can_unbook(step, part).is_ok() {
                     let (_, qty, home) = receipts.entry(part.id).or_insert_with(|| (part.clone(), 0, 0));
                     *qty += part.goods.drain(..).map(|line| line.qty.get()).sum::<u64>();
                     *home = position;
@@ -163,9 +163,15 @@ impl Inventory {
             }
         }
         let mut receipts = Vec::from_iter(receipts.into_values());
-        receipts.sort_by_key(|(it, ..)| {
-            (it.occurred_at_ms, it.first_booked.first().map_or(u64::MAX, |it| it.0.0))
-        });
+        let first_seq = |it: &FiledReport| it.first_booked.first().map_or(u64::MAX, |(seq, _)| seq.0);
+        receipts.sort_by_key(|(it, ..)| (it.occurred_at_ms, first_seq(it)));
+        receipts
+    }
+
+    /// Redistributes the reference-only receipts near `at_ms` among the deliveries in `files`. The caller books the result.
+    fn divide_receipts(&mut self, step: &mut Step, files: &mut DeliveryFiles, at_ms: i64) {
+        let row = self.row_key(self.transfers.get(files[0].0).to);
+        let receipts = self.collect_receipts(step, files, at_ms);
         let mut vacancies = Vec::from_iter(files.iter().map(|(ix, file)| self.vacancy(*ix, file, &row)));
         for (receipt, qty, home) in receipts {
             let is_eligible = |position: usize| {
@@ -180,6 +186,7 @@ impl Inventory {
                 let event = TrackedEvent { report: Some(report), ..TrackedEvent::default() };
                 self.track_event(step, receipt.id, event);
             }
+            // Give each delivery its part, in a new report if it had none of this receipt.
             for ((_, file), qty) in files.iter_mut().zip(parts) {
                 if qty > 0 && file.report_mut(receipt.id).is_none() {
                     let unbooked = FiledReport {

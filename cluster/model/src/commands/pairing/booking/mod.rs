@@ -33,10 +33,7 @@ impl Inventory {
         let document = file.document;
         let is_reversible = |report: &FiledReport| self.check_can_unbook(step, report).is_ok();
         let mut changed = changed_shares(&file.content.reports, act, &mut wanted, &is_reversible);
-        changed.sort_by_key(|&position| {
-            let report = &file.content.reports[position];
-            (report.occurred_at_ms, position)
-        });
+        changed.sort_by_key(|&position| (file.content.reports[position].occurred_at_ms, position));
         let is_displacing = changed.iter().any(|&position| !file.content.reports[position].booked.is_empty());
         let picks = self.suspend_picks(document, is_displacing && act == Act::HandOver);
         for &position in changed.iter().rev() {
@@ -44,11 +41,13 @@ impl Inventory {
         }
         for position in changed {
             let report = &mut file.content.reports[position];
+            // The first booking of the command's own report takes the request's time, and supplies the record for the response.
             let incoming = file.incoming.as_mut().filter(|it| it.id == report.id && it.last.is_none());
             let time = incoming.as_ref().map_or(Some(UtcMillis(report.occurred_at_ms)), |it| it.occurred_at);
             let before = self.clock.last_seq;
             report.shares = std::mem::take(&mut wanted[position]);
-            self.book_shares(step, document, report, time, incoming.is_none());
+            let has_waited = incoming.is_none();
+            self.book_shares(step, document, report, time, has_waited);
             if let Some(incoming) = incoming.filter(|_| self.clock.last_seq > before) {
                 incoming.last = Some(self.clock.last_seq);
             }

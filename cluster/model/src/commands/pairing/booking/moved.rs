@@ -10,6 +10,11 @@ use crate::{Metadata, codec};
 /// Units of a row, and the row that they go to.
 pub type Move = (Line, RowKey);
 
+/// A hold id that every member derives alike from `seed`, for a hold that no request has named.
+pub fn derived_hold_id(seed: &[u8]) -> HoldId {
+    HoldId::from_uuid(uuid::Builder::from_custom_bytes(xxh3_128(seed).to_le_bytes()).into_uuid())
+}
+
 impl Inventory {
     /// Plans the moves that bring each row's open units up to `needed`. A row gets back at most what was moved out of it, and only from
     /// rows that units were moved into and that do not need them.
@@ -92,8 +97,7 @@ impl Inventory {
         let forced = Vec::from_iter(moves.iter().map(|(_, to)| to.clone()));
         let metadata = Metadata::default();
         let terms = Terms { forced: &forced, is_fact: true, ..Terms::of_order(order, &metadata) };
-        let hash = xxh3_128(&codec::encode(&(order, self.clock.last_seq)));
-        let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
+        let hold = derived_hold_id(&codec::encode(&(order, self.clock.last_seq)));
         let reason = Reason::new(reason).ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
         let has_moved =

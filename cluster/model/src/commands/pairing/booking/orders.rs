@@ -3,11 +3,11 @@
 
 use super::Unbooking;
 use crate::commands::pairing::file::OpenFile;
-use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
+use crate::commands::pairing::notices::{Finding, TalliedLine, disagreement_in};
 use crate::commands::pairing::shares::hand_overs::{OrderLines, ordered_goods, tally_hand_overs};
 use crate::commands::pairing::shares::returns::{booked_returns, tally_returns};
-use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, VISIT_MS, tallied_units};
+use crate::commands::pairing::shares::{shares_of, sum_by_row};
 use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
 
@@ -36,18 +36,30 @@ impl Inventory {
         let back = self.by_item(&tallied_units(&returns).less(&file.covered(Act::Return)));
         file.explains_returns = back.less(&sold).is_empty();
 
-        // Look for something that an operator should check. Only the first finding is kept.
+        let document = self.document_id(file.document);
+        let finding = self.first_finding(ix, file, &hand_overs, &returns, &uncovered);
+        self.schedule_review(step, document, &mut file.content.disagreement, finding);
+        self.settle_early_returns(step, self.orders.get(ix).id);
+    }
+
+    /// Looks for something in a reconciled order that an operator should check. An order keeps only one finding.
+    fn first_finding(
+        &self,
+        ix: OrderSlot,
+        file: &OpenFile,
+        hand_overs: &Tallies,
+        returns: &Tallies,
+        uncovered: &Units,
+    ) -> Option<Finding> {
         let mut open = self.open_to_hand_over(ix, file);
         if file.content.disagreement.is_some() {
             // Cancelled units still count as open here, so that a cancellation does not close an existing finding.
-            for (row, qty) in self.order_units(ix, |line| line.released).iter() {
-                open.add(row, qty);
-            }
+            open = sum_by_row(open.iter().chain(self.order_units(ix, |line| line.released).iter()));
         }
         let returnable = self.by_item(&self.returnable_units(ix));
-        let returned = booked_returns(&returns, &|item| self.final_id(item).clone());
+        let returned = booked_returns(returns, &|item| self.final_id(item).clone());
         let mut lines = Vec::new();
-        for (row, tally) in &hand_overs {
+        for (row, tally) in hand_overs {
             // If the item was also returned, a much later report from the store may be an exchange and not a duplicate.
             let has_later_store_report = tally.allotments.iter().any(|it| {
                 it.claim.reporter != Reporter::System
@@ -57,19 +69,15 @@ impl Inventory {
                 || (has_later_store_report && returned.contains_key(self.final_id(&row.item)));
             lines.push(TalliedLine { act: Act::HandOver, row, tally, is_open });
         }
-        for (row, tally) in &returns {
+        for (row, tally) in returns {
             let is_open = returnable.of(self.final_id(&row.item)) > 0;
             lines.push(TalliedLine { act: Act::Return, row, tally, is_open });
         }
-        let document = self.document_id(file.document);
-        let finding = self
-            .possible_substitute(ix, file, &uncovered)
-            .or_else(|| disagreement_in(document, &lines))
+        self.possible_substitute(ix, file, uncovered)
+            .or_else(|| disagreement_in(self.document_id(file.document), &lines))
             .or_else(|| self.short_hand_over(ix, file))
             .or_else(|| self.paired_correction(file, &lines))
-            .or_else(|| self.unsettled_deposit(ix, file));
-        self.schedule_review(step, document, &mut file.content.disagreement, finding);
-        self.settle_early_returns(step, self.orders.get(ix).id);
+            .or_else(|| self.unsettled_deposit(ix, file))
     }
 
     pub(crate) fn is_committed(&self, ix: OrderSlot) -> bool {
@@ -113,10 +121,8 @@ impl Inventory {
 
     /// Books the tallied hand-overs. The order can cover its open units, plus those that its reports have covered so far.
     fn book_hand_overs(&mut self, step: &mut Step, ix: OrderSlot, file: &mut OpenFile, tallies: &Tallies) {
-        let mut capacity = self.open_to_hand_over(ix, file);
-        for (row, qty) in file.covered(Act::HandOver).iter() {
-            capacity.add(row, qty);
-        }
+        let open = self.open_to_hand_over(ix, file);
+        let mut capacity = sum_by_row(open.iter().chain(file.covered(Act::HandOver).iter()));
         let wanted = shares_of(&file.content.reports, tallies, &mut |row, qty| capacity.take(row, qty));
         self.rebook_reports(step, file, Act::HandOver, wanted);
     }
@@ -126,10 +132,9 @@ impl Inventory {
         if tallies.is_empty() {
             return;
         }
-        let mut capacity = self.by_item(&self.returnable_units(ix));
-        for (item, qty) in self.by_item(&file.covered(Act::Return)).iter() {
-            capacity.add(item, qty);
-        }
+        let returnable = self.returnable_units(ix);
+        let mut capacity =
+            self.by_item(&sum_by_row(returnable.iter().chain(file.covered(Act::Return).iter())));
         let wanted = shares_of(&file.content.reports, tallies, &mut |row, qty| {
             capacity.take(self.final_id(&row.item), qty)
         });
@@ -142,24 +147,20 @@ impl Inventory {
         if uncovered.is_empty() && self.orders.get(ix).tagged.rare.uncovered.is_empty() {
             return;
         }
-        // A receipt with the order's number also lists whatever else the customer has bought.
+        // A receipt with the order's number also lists whatever else the customer has bought, so skip such items if only a till has them.
         let ordered = self.items_of_order(ix);
         let non_till = [Reporter::Staff, Reporter::System].map(|it| file.reported_by(it, Act::HandOver));
         // But if nothing is fulfilled, and named reporters have reported only items that were not ordered, those may be a substitute.
-        let handed_over = file.content.reports.iter().filter(|it| it.act == Act::HandOver);
+        let handed_over = file.reports_of(Act::HandOver);
         let may_be_substitute = self.order_units(ix, |line| line.confirmed).is_empty()
             && handed_over.clone().all(|it| it.is_stated)
             && handed_over.flat_map(|it| &it.goods).all(|line| !ordered.contains(self.final_id(&line.item)));
-        let mut goods = Units::default();
-        for (row, qty) in uncovered.iter() {
-            if may_be_substitute
+        let is_for_order = |row: &RowKey| {
+            may_be_substitute
                 || ordered.contains(self.final_id(&row.item))
                 || non_till.iter().any(|units| units.of(row) > 0)
-            {
-                goods.add(row, qty);
-            }
-        }
-        let lines = goods.lines();
+        };
+        let lines = sum_by_row(uncovered.iter().filter(|(row, _)| is_for_order(row))).lines();
         if lines != self.orders.get(ix).tagged.rare.uncovered {
             self.change_order_tags(ix, |tags| tags.rare.uncovered = lines);
             self.review_paid_refunds(step, ix);

@@ -49,17 +49,16 @@ impl Inventory {
         );
         let mut receipts = Vec::new();
         let mut claims = Vec::new();
+        // Receipts need pairing if they have several sources, or were paired before: they then have paired units or a review.
         let mut is_shared = self.recent.reviews().get(key.as_document()).is_some();
         for ((_, id), event) in by_arrival {
             let report =
                 event.report.as_ref().and_then(|it| FiledReport::of_event(id, it, self.clock.utc().0));
             debug_assert!(report.is_some(), "only receipts and returns wait under a reference");
-            let report =
-                report.filter(|it| it.act == Act::Receipt || !self.rules().returns_apart_from_receipts);
-            let Some(report) = report.filter(|it| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS)
-            else {
-                continue;
-            };
+            let is_receipt =
+                |it: &FiledReport| it.act == Act::Receipt || !self.rules().returns_apart_from_receipts;
+            let is_near = |it: &FiledReport| it.occurred_at_ms.abs_diff(at_ms) <= SAME_ARRIVAL_MS;
+            let Some(report) = report.filter(is_receipt).filter(is_near) else { continue };
             let (booked, paired) = self.waiting_units(event, row);
             claims.push(Claim::of(receipts.len(), &report, booked + paired));
             receipts.push((id, booked));
@@ -74,21 +73,14 @@ impl Inventory {
         }
         let events = receipts.iter().filter_map(|(id, _)| self.recent.events().get(*id));
         let movements = events.flat_map(TrackedEvent::uncovered).map(|it| it.seq).collect();
-        let change = ArrivalChange::Tallied {
-            movements,
-            totals: tally.reporters_totals(),
-            paperwork: Paperwork::Reference,
-        };
-        step.arrival_changes.push((row, change));
+        let totals = tally.reporters_totals();
+        let paperwork = Paperwork::Reference;
+        step.arrival_changes.push((row, ArrivalChange::Tallied { movements, totals, paperwork }));
         if !is_shared {
             return;
         }
-        let line = TalliedLine {
-            act: Act::Receipt,
-            row: &self.row_key(row),
-            tally: &tally,
-            is_open: tally.apart_ms > NEXT_DELIVERY_MS,
-        };
+        let is_open = tally.apart_ms > NEXT_DELIVERY_MS;
+        let line = TalliedLine { act: Act::Receipt, row: &self.row_key(row), tally: &tally, is_open };
         // No file stores the hash of the previous finding. `Some(0)` stands in for it, so that any earlier notice is replaced.
         let finding = disagreement_in(key.as_document(), &[line]);
         self.schedule_review(step, key.as_document(), &mut Some(0), finding);
@@ -114,7 +106,8 @@ impl Inventory {
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
         self.book_reversals(step, by, &planned, None, MATCHED);
         let lines = Vec::from_iter(line_of(&key, units));
-        let rebooked = self.book_unfiled(step, &report, &lines, report.occurred_at, true);
+        let has_waited = true;
+        let rebooked = self.book_unfiled(step, &report, &lines, report.occurred_at, has_waited);
         event.booked.extend(rebooked.unwrap_or_default());
         step.link_movements(first);
         event.paired.retain(|(other, _)| self.current_slot(*other) != row);

@@ -1,8 +1,8 @@
 //! Tallies the hand-overs of an order.
 
-use super::FinalId;
 use super::returns::booked_returns;
 use super::tally::{DocumentLine, Tallies, claims_of, tally};
+use super::{FinalId, sum_by_row};
 use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
 
@@ -43,11 +43,7 @@ pub fn tally_hand_overs(
 
 /// The goods that have left for the order, without those that replace returned ones.
 pub fn ordered_goods(hand_overs: &Tallies) -> Units {
-    let mut units = Units::default();
-    for (row, tally) in hand_overs {
-        for allotment in &tally.allotments {
-            units.add(row, allotment.units - allotment.exchanged);
-        }
-    }
-    units
+    let allotments =
+        hand_overs.iter().flat_map(|(row, tally)| tally.allotments.iter().map(move |it| (row, it)));
+    sum_by_row(allotments.map(|(row, it)| (row, it.units - it.exchanged)))
 }

@@ -8,12 +8,23 @@ pub mod receipts;
 pub mod returns;
 pub mod tally;
 
+use std::borrow::Borrow;
+
 use self::tally::Tallies;
 use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport, Shares};
 
 /// Gives the id that an item has once every merge has finished.
 pub type FinalId<'a> = &'a dyn Fn(&ItemId) -> ItemId;
+
+/// Adds up the quantities of each row.
+pub fn sum_by_row(entries: impl IntoIterator<Item = (impl Borrow<RowKey>, u64)>) -> Units {
+    let mut units = Units::default();
+    for (row, qty) in entries {
+        units.add(row.borrow(), qty);
+    }
+    units
+}
 
 /// Turns the tallies of all rows into each report's shares. `cover(row, units)` returns how many of those units the document takes. It is
 /// called in order of occurrence, so the earliest reports are covered first.

@@ -1,17 +1,19 @@
 //! Tallies the returns of an order. Reports of two stores are different goods, but the shop often does not know the store. Its return
 //! then pairs with a store's report wherever that is.
 
-use super::FinalId;
-use super::tally::{Claim, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, missed_by, tally};
+use super::tally::{
+    Claim, Claims, DocumentLine, EXCHANGE_LEAD_MS, Tallies, VISIT_MS, claims_of, missed_by, tally,
+};
+use super::{FinalId, sum_by_row};
 use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport};
 
 /// The position of a claim whose units are booked on another row.
 const BOOKED_ELSEWHERE: usize = usize::MAX;
 
-/// Tallies the returns of each row. A return without a stated store first pairs with reports in the store that it left from, then with
-/// reports in other stores. Its remaining units are booked in the store that it left from.
-pub fn tally_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Tallies {
+/// Groups the returns by the row that they came back to. A return without a stated store first pairs with reports in the store that it
+/// left from, then with reports in other stores. Its remaining units are booked in the store that it left from.
+fn claims_of_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Claims {
     let mut claims = claims_of(reports, |report| report.act == Act::Return && !report.is_store_assumed);
     let mut rows_by_item: BTreeMap<ItemId, Vec<RowKey>> = BTreeMap::new();
     for row in claims.keys() {
@@ -47,6 +49,12 @@ pub fn tally_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Tallies 
             }
         }
     }
+    claims
+}
+
+/// Tallies the returns of each row. A till's sale of the same item may be an exchange, after which returns start a new round.
+pub fn tally_returns(reports: &[FiledReport], final_id: FinalId<'_>) -> Tallies {
+    let claims = claims_of_returns(reports, final_id);
     let mut sales: BTreeMap<ItemId, Vec<Claim>> = BTreeMap::new();
     let is_sale =
         |it: &FiledReport| !claims.is_empty() && it.act == Act::HandOver && it.reporter == Reporter::Till;
@@ -80,13 +88,9 @@ pub fn booked_returns(returns: &Tallies, final_id: FinalId<'_>) -> BTreeMap<Item
 
 /// The rows that the goods of one report have come back to, whichever report has booked them.
 pub fn returned_to(returns: &Tallies, position: usize) -> Units {
-    let mut units = Units::default();
-    for (row, tally) in returns {
-        for allotment in tally.allotments.iter().filter(|it| it.claim.report == position) {
-            units.add(row, allotment.claim.qty);
-        }
-    }
-    units
+    let claims =
+        returns.iter().flat_map(|(row, tally)| tally.allotments.iter().map(move |it| (row, it.claim)));
+    sum_by_row(claims.filter(|(_, claim)| claim.report == position).map(|(row, claim)| (row, claim.qty)))
 }
 
 /// Returns an empty claim just before each visit that follows an exchange, which starts a new round in the tally. A return in such a visit

@@ -10,6 +10,7 @@
 //! till then reports 5, their shares are 3 and 2. A *claim* is one report's quantity on the line. A return starts a new *round* of claims,
 //! which do not pair with earlier ones. In an *exchange*, the till sells a replacement for returned goods in the same visit.
 
+use super::sum_by_row;
 use crate::commands::prelude::*;
 use crate::tables::reports::{Act, FiledReport, ROW_RECEIPTS, Totals};
 
@@ -105,11 +106,7 @@ impl Tally {
 }
 
 pub fn tallied_units(tallies: &Tallies) -> Units {
-    let mut units = Units::default();
-    for (row, tally) in tallies {
-        units.add(row, tally.units());
-    }
-    units
+    sum_by_row(tallies.iter().map(|(row, tally)| (row, tally.units())))
 }
 
 /// The reports between two returns, which may pair with each other.
@@ -122,7 +119,8 @@ struct Round {
 }
 
 impl Round {
-    /// The units that this round's reports stand for together, by the table in the module's introduction.
+    /// The units that this round's reports stand for together, by the table in the module's introduction. On a line of 5, hand-overs of 3
+    /// by staff and 4 by the shop make 4 if both name themselves. Otherwise they add up to 7, which the line limits to 5.
     fn booked(&self) -> u64 {
         let mut totals = self.totals;
         #[cfg(feature = "planted-bugs")]
@@ -193,20 +191,11 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         for claim in claims {
             let reporter = claim.source;
             let before = round.booked();
-            // An undated report may be a late one of goods that left before the return. The shop often states the time of its own entry.
-            // Staff may confirm a hand-over after the till has corrected its sale with a return.
-            let may_confirm =
-                claim.is_stated && (line.act, claim.reporter) == (Act::HandOver, Reporter::Staff);
-            let is_on_time = claim.is_dated && claim.reporter != Reporter::System && !may_confirm;
-            let late_units = match (is_on_time, claim.is_stated || tally.totals[TILL] > 0) {
-                (true, _) => 0,
-                (false, true) => claim.qty,
-                (false, false) => claim.qty.saturating_sub(round.qty.saturating_sub(before)),
-            };
-            let late_units = late_units.min(missed[reporter]);
+            let open = round.qty.saturating_sub(before);
+            let late_units = late_units(line.act, claim, open, tally.totals[TILL] > 0).min(missed[reporter]);
             missed[reporter] -= late_units;
-            // Only a person can tell such a confirmation from the hand-over of a replacement.
-            tally.differs |= may_confirm && claim.is_dated && late_units > 0;
+            // Only a person can tell a late confirmation from the hand-over of a replacement.
+            tally.differs |= may_confirm(line.act, claim) && claim.is_dated && late_units > 0;
             round.totals[reporter] = round.totals[reporter].saturating_add(claim.qty - late_units);
             let units = round.booked() - before;
             debug_assert!(units <= claim.qty - late_units, "a report books at most what it reports");
@@ -235,6 +224,7 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         let is_sole = round.totals.iter().filter(|total| **total > 0).count() == 1;
         let has_gap = round.totals.iter().zip(missed).any(|(total, missed)| *total > 0 && missed > 0);
         tally.differs |= line.act == Act::Return && is_sole && has_gap;
+        // Different totals are expected in a round with an exchange.
         tally.differs |= round.differs() && ordered == booked;
         for (missed, total) in missed.iter_mut().zip(round.totals) {
             *missed = missed.saturating_add(ordered.saturating_sub(total).saturating_sub(round.unfiled));
@@ -242,6 +232,20 @@ pub fn tally(line: DocumentLine<'_>, mut claims: Vec<Claim>) -> Tally {
         round = Round { qty: round.qty.saturating_sub(ordered), unfiled: 0, totals: [0; 4], ..round };
     }
     tally
+}
+
+/// Whether `claim` may be the staff's confirmation of a hand-over, after the till has corrected its sale with a return.
+fn may_confirm(act: Act, claim: Claim) -> bool {
+    claim.is_stated && act == Act::HandOver && claim.reporter == Reporter::Staff
+}
+
+/// How many units of `claim` may belong to an earlier round. A store's dated report is on time, but the shop often states the time of its
+/// own entry. Unless a till has reported, a claim without a named reporter first takes the line's `open` units.
+fn late_units(act: Act, claim: Claim, open: u64, has_till: bool) -> u64 {
+    if claim.is_dated && claim.reporter != Reporter::System && !may_confirm(act, claim) {
+        return 0;
+    }
+    if claim.is_stated || has_till { claim.qty } else { claim.qty.saturating_sub(open) }
 }
 
 /// The time from the latest report of another reporter to `claim`, if both are dated.
@@ -261,6 +265,7 @@ struct RoundClaims {
 
 /// Divides sorted claims at each return. An exchange is a round of its own, so that a later hand-over does not pair with it.
 fn rounds_of(line: DocumentLine<'_>, claims: &[Claim]) -> Vec<RoundClaims> {
+    // The time of the line's first hand-over. Units that left without a report count as earlier than every claim.
     let first_ms = claims.first().filter(|_| line.unfiled == 0).map_or(i64::MIN, |claim| claim.at_ms);
     let first_ms = first_ms.saturating_sub(line.has_left.into());
     let mut rounds = vec![RoundClaims::default()];
