@@ -4,7 +4,7 @@
 use crate::commands::booking::lines::part_of;
 use crate::commands::pairing::notices::notify_of_unknown_order;
 use crate::commands::prelude::*;
-use crate::tables::recent::events::EventKind;
+use crate::tables::recent::events::{EventKind, Report};
 use crate::types::stores::fact::FactRef;
 use crate::{Conflict, CountBasis, FactKind, ReceiptKind};
 
@@ -61,6 +61,7 @@ impl Inventory {
                 return self.report_count(step, by, fact, counted, as_of_seq);
             }
         };
+        // Decide whether anything besides the row itself may be involved: a delivery, an order, or a kit's components.
         let may_match = may_match
             && self.rules().pending_matches
             && receipt == Some(ReceiptKind::Delivery)
@@ -75,32 +76,18 @@ impl Inventory {
             self.book_change(step, by, ix, fact, qty, receipt)?;
             return Ok(Success::applied(ix.slot()));
         }
-        let report = self.report_of_fact(by, fact, false)?;
+        let seq_is_last_seen = false;
+        let report = self.report_of_fact(by, fact, seq_is_last_seen)?;
+        // Untracked goods have no stock to change.
         if report.goods.is_empty() {
             return Ok(self.row_response(name));
         }
-        let lines = self.resolve_kits_and_aliases(report.lines())?;
-        let mut missing = Vec::new();
-        let merged = merge_lines(&lines)?;
-        let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
-        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
-        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
-        for Line { item, qty, .. } in &lines {
-            match self.find_row(store, item) {
-                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
-                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
-                None if self.fact_creates_row(store, item) => {}
-                None => missing.push(RowName { store, item }.key()),
-            }
-        }
-        if !missing.is_empty() {
-            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
-        }
+        let lines = self.check_fact_lines(fact, &report, receipt)?;
         let before = self.clock.last_seq;
         let mut last = None;
-        let needs_no_order =
+        let is_without_order =
             matches!(report.what, EventKind::Sale(None) | EventKind::Return(None) | EventKind::Delivery(_));
-        if may_match || !needs_no_order {
+        if may_match || !is_without_order {
             let result = self.book_new_report(step, report.clone())?;
             last = result.last;
             if let (Some(Conflict::UnknownOrder), Some(order)) = (result.conflict, by.order_reference) {
@@ -113,10 +100,41 @@ impl Inventory {
                 self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
             }
         }
-        let ends_with_own_record = last.is_none_or(|last| last == self.clock.last_seq);
-        if lines.len() > 1 && ends_with_own_record && self.clock.last_seq > before {
-            self.tag_last(step, |tagged| tagged.ends_kit = true);
+        if lines.len() > 1 {
+            self.mark_end_of_kit(step, before, last);
         }
         Ok(Success { last, ..self.row_response(name) })
+    }
+
+    /// Returns one line for each stocked item of a sale or a receipt. Refuses an unknown row, or a change that its row cannot take.
+    fn check_fact_lines(
+        &self,
+        fact: &FactRef<'_>,
+        report: &Report,
+        receipt: Option<ReceiptKind>,
+    ) -> Result<Vec<Line>, Refusal> {
+        let store = fact.store;
+        let lines = self.resolve_kits_and_aliases(report.lines())?;
+        let lines = Vec::from_iter(merge_lines(&lines)?.iter().filter_map(|it| part_of(it.line, it.qty)));
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
+        let mut missing = Vec::new();
+        for Line { item, qty, .. } in &lines {
+            match self.find_row(store, item) {
+                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
+                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
+                None if self.fact_creates_row(store, item) => {}
+                None => missing.push(RowName { store, item }.key()),
+            }
+        }
+        if missing.is_empty() { Ok(lines) } else { Err(Refusal::UnknownItem { rows: missing, omitted: 0 }) }
+    }
+
+    /// Tags the last movement of a kit, so that reversing it reverses all components. Does nothing if no record was written since
+    /// `before`, or if the records of other reports follow the kit's own `last` one.
+    pub(super) fn mark_end_of_kit(&mut self, step: &mut Step, before: Seq, last: Option<Seq>) {
+        if self.clock.last_seq > before && last.is_none_or(|last| last == self.clock.last_seq) {
+            self.tag_last(step, |tagged| tagged.ends_kit = true);
+        }
     }
 }

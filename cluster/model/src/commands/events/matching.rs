@@ -23,6 +23,7 @@ impl Inventory {
         match document {
             _ if sequel == Sequel::Reconciled => {}
             Subject::Order(ix) => self.reconcile_file(step, DocumentSlot::Order(ix)),
+            // A transfer that is only requested has shipped nothing, so its receipts go on waiting.
             Subject::Transfer(ix) if self.transfers.get(ix).is_request() => {}
             Subject::Transfer(ix) => self.review_deliveries(step, ix),
             _ if self.recent.has_pending() || sequel == Sequel::SettleChanged => {
@@ -103,7 +104,7 @@ impl Inventory {
         if !self.rules().filed_reports {
             return self.book_tracked_again(step, id, event);
         }
-        // Whatever a till sells beyond an order is an ordinary sale.
+        // Whatever a till sells beyond an order is an ordinary sale, and so no conflict.
         let reporter = event.report.as_ref().map(|report| report.reporter);
         let is_sale = matches!(reporter, Some(Sender::Till | Sender::Stated(Reporter::Till)));
         let result = self.file_event(step, id, event.report?, Some(event.first_booked));

@@ -70,13 +70,12 @@ impl Report {
 
     pub fn by(&self) -> Attribution<'_> {
         let code = matches!(self.what, EventKind::Waste(_)).then_some(ReasonCode::Waste);
-        let stated = if let Sender::Stated(reporter) = self.reporter { Some(reporter) } else { None };
         Attribution {
             actor: self.actor.as_ref(),
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
             code,
-            recorded_reporter: stated,
+            recorded_reporter: if let Sender::Stated(it) = self.reporter { Some(it) } else { None },
             ..Attribution::default()
         }
     }
@@ -108,11 +107,13 @@ impl Inventory {
         let goods = qty.map_or(Ok(Vec::new()), |qty| {
             self.goods_of(&fact.item.clone().into(), qty, rule, fact.occurred_at, None)
         })?;
-        let goods = self.tracked_goods(fact.store, goods, false);
+        let for_document = false;
+        let goods = self.tracked_goods(fact.store, goods, for_document);
         let mut report = Report::new(fact.store, fact.event, by, what);
-        if self.rules().row_receipts_pair
-            && (&report.what, report.reporter) == (&EventKind::Delivery(None), Sender::Document)
-            && (fact.event.is_none() || by.is_row_receipt)
+        // A receipt on the row's own route that names no reporter gets a separate total in pairing.
+        let is_unnamed_receipt =
+            report.what == EventKind::Delivery(None) && report.reporter == Sender::Document;
+        if self.rules().row_receipts_pair && is_unnamed_receipt && (fact.event.is_none() || by.is_row_receipt)
         {
             report.reporter = Sender::Row;
         }

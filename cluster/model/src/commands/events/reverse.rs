@@ -32,7 +32,7 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
 
     fn work(&self, scale: &Scale<'_>) -> Work {
         let originals = ReversalLookup::originals(self.request.lookup.as_ref());
-        // The block of a return releases its units row by row.
+        // Reversing a return with a block releases its units row by row, and each release scans the block, so that cost is quadratic.
         let has_block = |order: &Order| order.returns().iter().any(|known| known.block.is_some());
         let is_blocked = scale
             .record
@@ -46,10 +46,10 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
     /// The request is a retry if all originals are reversed, and one of them with the same reason.
     fn retry(&self, state: &Inventory, step: &Step, _: &Context<'_>) -> Retry {
         let originals = ReversalLookup::originals(self.request.lookup.as_ref());
-        let Some(last) = originals.last().filter(|_| originals.iter().all(|it| state.is_reversed(step, it)))
-        else {
+        let Some(last) = originals.last() else { return Ok(None) };
+        if !originals.iter().all(|it| state.is_reversed(step, it)) {
             return Ok(None);
-        };
+        }
         let mut markers = originals.iter().filter_map(|it| state.known_event(step, reversal_id(it.seq)));
         let marker = markers.rfind(|it| it.fingerprint == content_hash(&self.request.reason));
         let row = state.find_row(&last.row.store, &state.stocked_as(&last.row.store, &last.row.item));
@@ -65,6 +65,7 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
             Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
             Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
         };
+        // A record of a filed report is taken out of its document's file. The rest of this function handles all other records.
         if let Some(decision) = state.reverse_filed(step, by, request, originals) {
             return decision;
         }
@@ -75,10 +76,12 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
         if rebooked.is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq)) {
             return Err(Refusal::StaleLookup);
         }
+        // The hand-over of an immediate order has booked nothing that could be reversed, because the payment sold the goods.
         let tracked = state.recent.event_with(request.seq);
         if tracked.is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty()) {
             return Err(irreversible(Irreversible::SoldAtPayment));
         }
+        // A count is withdrawn and not reversed: the leader has computed the correction that undoes it.
         if let Some(withdrawal) = &last.withdrawal
             && state.known_event(step, reversal_id(last.seq)).is_none()
         {

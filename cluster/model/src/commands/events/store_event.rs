@@ -90,41 +90,38 @@ impl<'a> Handler<'a> for BookEvent<'a> {
                 let (item, kind) = state.resolve_scan(by, event, code, *kind)?;
                 // The code may have moved to another item since the leader looked the count up.
                 state.check_lookup_row(&event.store, &item, event.count_lookup)?;
-                last = state.report_fact(step, by, &scanned_fact(event, &item, kind), true)?.last;
-                if last.is_none()
-                    && state.clock.last_seq == before
-                    && state.recent.events().get(event_id(&event.store, &event.event.id)).is_none()
-                {
+                let may_match = true;
+                last = state.report_fact(step, by, &scanned_fact(event, &item, kind), may_match)?.last;
+                let is_tracked =
+                    || state.recent.events().get(event_id(&event.store, &event.event.id)).is_some();
+                // A scan that has left no trace has only untracked goods.
+                if last.is_none() && state.clock.last_seq == before && !is_tracked() {
                     return Ok(acknowledged());
                 }
                 None
             }
             StoreEventKind::Substitution { order, replaced: (item, qty), .. } => {
                 let report = state.report_of_event(by, event, false)?;
-                let replaced = Line {
-                    store: event.store.clone(),
-                    item: state.stocked_as(&event.store, item),
-                    qty: *qty,
-                };
+                let item = state.stocked_as(&event.store, item);
+                let replaced = Line { store: event.store.clone(), item, qty: *qty };
                 state.substitute(step, &report, *order, &replaced).is_none().then_some(Conflict::ExceedsOrder)
             }
             _ => {
                 let report = state.report_of_event(by, event, false)?;
-                if report.goods.is_empty() && event.items().next().is_some() {
+                let is_untracked = report.goods.is_empty() && event.items().next().is_some();
+                if is_untracked {
                     return Ok(acknowledged());
                 }
                 let is_kit = report.goods.len() > event.items().count();
                 let result = state.book_new_report(step, report)?;
                 last = result.last;
-                if is_kit
-                    && last.is_none_or(|last| last == state.clock.last_seq)
-                    && state.clock.last_seq > before
-                {
-                    state.tag_last(step, |tagged| tagged.ends_kit = true);
+                if is_kit {
+                    state.mark_end_of_kit(step, before, last);
                 }
                 result.conflict
             }
         };
+        // A `last` of 0 means that the event has booked nothing itself, so any new records belong to other reports.
         let first_seq =
             if state.clock.last_seq > before && last != Some(Seq(0)) { before.next() } else { Seq(0) };
         Ok(Success { last, ..Success::applied(Outcome::Booked(Booked { first_seq, conflict })) })
@@ -155,25 +152,21 @@ impl Inventory {
         self.check_report(report)
     }
 
-    /// Refuses unknown items, and goods that would take a total of their row beyond the limit.
+    /// Refuses items that no store has ever had, unless a fact may create their row, and goods that would take a total beyond its limit.
     pub(super) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
         let lines = self.resolve_kits_and_aliases(report.lines())?;
         let merged = merge_lines(&lines)?;
-        self.check_items_are_known(&merged)?;
+        let is_unknown = |MergedLine { line, .. }: &&MergedLine<'_>| {
+            self.items.find(line.item.as_str()).is_none() && !self.fact_creates_row(&line.store, &line.item)
+        };
+        let rows = Vec::from_iter(merged.iter().filter(is_unknown).map(MergedLine::key));
+        if !rows.is_empty() {
+            return Err(Refusal::UnknownItem { rows, omitted: 0 });
+        }
         merged.iter().try_for_each(|MergedLine { line, qty }| {
             let (kind, qty, _) = plain_movement(&report.what, *qty);
             self.find_row(&line.store, &line.item).map_or(Ok(()), |ix| self.check_bookable(ix, kind, qty))
         })
-    }
-
-    /// Refuses the lines of items that no store has ever had, unless a fact may create their row.
-    fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let unknown = lines.iter().filter(|merged| {
-            self.items.find(merged.line.item.as_str()).is_none()
-                && !self.fact_creates_row(&merged.line.store, &merged.line.item)
-        });
-        let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
-        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 }
 

@@ -46,16 +46,14 @@ impl Inventory {
         let void_id = event_id(&void.store, &void.event.id);
         let id = event_id(&void.store, voided);
         let chain = Vec::from_iter(self.recent.chain(id));
+        // Refuse a void that would close a cycle, or make the chain too long.
         if chain.contains(&void_id) || chain.len() > MAX_VOID_CHAIN {
             return Err(irreversible(Irreversible::Kind));
         }
         let mut report = self.report_of_event(by, void, false)?;
         let default_reason = Reason::new(VOIDED).ok();
-        let by = Attribution {
-            reason: by.reason.or(default_reason.as_ref()),
-            code: Some(ReasonCode::Voided),
-            ..by
-        };
+        let reason = by.reason.or(default_reason.as_ref());
+        let by = Attribution { reason, code: Some(ReasonCode::Voided), ..by };
         // Along the chain, events alternately gain and lose a void. Stop at the first that does not flip between standing and voided.
         let mut changed = Vec::<(u128, TrackedEvent)>::new();
         let mut document = None;
@@ -70,6 +68,7 @@ impl Inventory {
             };
             event.voids =
                 if gains_void { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
+            // An event flips when it gains its first void or loses its last. Only one that has arrived and is no void has a booking.
             let flips = event.voids == u32::from(gains_void);
             if flips && event.voided_event().is_none() && !event.is_awaited() {
                 document = event.document();
@@ -95,12 +94,12 @@ impl Inventory {
                 self.track_event(step, id, event);
             }
         }
-        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
-
         // Settle explicitly, because voiding an immediate order's hand-over frees its units without writing a record.
         if let Some(document) = document {
             self.settle_document(step, document);
         }
+        // Track the void itself. It stays pending while it leaves its order with more units returned than fulfilled.
+        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
         let order = order.filter(|&order| self.has_early_returns(order));
         report.what = EventKind::Void(id, order);
         let event = TrackedEvent {
@@ -125,6 +124,7 @@ impl Inventory {
             return Ok(None);
         };
         match (step.voided.get(&id), &void.lookup) {
+            // The event wrote no record. Otherwise its movements come from this log entry, or from the leader's look-up.
             _ if record.outcome.records().1 == Seq(0) => Ok(Some(Vec::new())),
             (Some(Some(originals)), _)
             | (_, Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals))) => {
@@ -167,6 +167,7 @@ impl Inventory {
         };
         for original in &mut booked {
             let marker = self.known_event(step, reversal_id(original.seq));
+            // A match has booked these goods again, and without the event's record the new movements cannot be found.
             if marker.as_ref().is_some_and(|marker| marker.fingerprint == MATCHED) {
                 return Err(irreversible(Irreversible::TooOld));
             }
@@ -176,6 +177,7 @@ impl Inventory {
         let report = if is_standing {
             voided.and_then(|event| Report::of_originals(event, by.actor, &booked))
         } else {
+            // Nothing is left to book again, so an empty sale stands in for the report.
             Some(Report::new(&void.store, None, by, EventKind::Sale(None)))
         };
         Ok(TrackedEvent { report, booked, ..TrackedEvent::default() }
@@ -222,22 +224,23 @@ impl Inventory {
     ) -> Result<(), Refusal> {
         let report = event.report.as_ref().ok_or(irreversible(Irreversible::TooOld))?;
         if let EventKind::Count { ref item, counted, as_of_seq, .. } = report.what {
-            let (store, by, first) = (&report.store, report.by(), step.records.len());
-            self.check_lookup_row(store, item, void.count_lookup)?;
-            let named = report
-                .event
-                .clone()
-                .map(|id| Event { id, occurred_at: report.occurred_at.unwrap_or(void.event.occurred_at) });
+            let by = report.by();
+            let first = step.records.len();
+            self.check_lookup_row(&report.store, item, void.count_lookup)?;
+            let occurred_at = report.occurred_at.unwrap_or(void.event.occurred_at);
+            let named = report.event.clone().map(|id| Event { id, occurred_at });
             let fact = FactRef {
                 occurred_at: report.occurred_at,
                 event: named.as_ref(),
                 ..scanned_fact(void, item, FactKind::Count { counted, as_of_seq })
             };
-            self.report_fact(step, by, &fact, false)?;
+            let may_match = false;
+            self.report_fact(step, by, &fact, may_match)?;
             event.booked = self.originals_in(step, first, self.clock.last_seq);
         } else if !report.goods.is_empty() {
             self.check_report(report)?;
-            let (store, letter) = (report.store.clone(), event.reinstated_notice());
+            let store = report.store.clone();
+            let letter = event.reinstated_notice();
             if let Some(letter) = self.book_again(step, id, event).and(letter) {
                 step.notices.push(reinstated_conflict(letter, store, self.clock.last_seq));
             }
