@@ -34,6 +34,7 @@ impl Inventory {
                 && let Err(refusal) =
                     self.write_off(step, report.by(), ix, Some(&[MergedLine { line, qty }]), timing)
             {
+                // A new report can be refused only before its first record. Otherwise these units become a plain movement.
                 if !has_waited && step.records.len() == first {
                     return Err(refusal);
                 }

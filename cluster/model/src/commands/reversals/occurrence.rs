@@ -77,20 +77,22 @@ impl Inventory {
             origins.entry(item).or_default().insert(store, Outstanding { units: line.confirmed, later: 0 });
         }
         let time_of = |seq| self.recent.part_times().get(seq).copied();
-        let mut inferred = BTreeMap::new();
+        // A return without a recorded time keeps its stores. The others are attributed below, oldest first.
+        let mut timed_returns = BTreeMap::new();
         for part in &mut returns {
             match time_of(part.seq) {
-                Some(time) => _ = inferred.insert((time, part.id.clone()), part),
+                Some(time) => _ = timed_returns.insert((time, part.id.clone()), part),
                 None => adjust(&mut origins, &part.lines, |it, qty| it.units = it.units.saturating_sub(qty)),
             }
         }
+        // All timed fulfillments start as `later`, and stop being so when the replay reaches their time.
         let mut later =
             Vec::from_iter(order.fulfillments().iter().filter_map(|it| Some((time_of(it.seq)?, &it.lines))));
         later.sort_by_key(|&(time, _)| std::cmp::Reverse(time));
         for (_, lines) in &later {
             adjust(&mut origins, lines, |it, qty| it.later += qty);
         }
-        for ((time, _), part) in inferred {
+        for ((time, _), part) in timed_returns {
             while let Some((_, lines)) = later.pop_if(|(left_at, _)| *left_at <= time) {
                 adjust(&mut origins, lines, |it, qty| it.later -= qty);
             }
@@ -111,16 +113,17 @@ fn adjust(origins: &mut Origins, lines: &[Line], update: impl Fn(&mut Outstandin
 /// Divides the returned `lines` of one item among the stores that it left from. Prefers units that had left before the return, and then
 /// those of the store `to` which they came back. Units that match no hand-over stay with the first line's store.
 fn attribute(origins: &mut Origins, lines: &[Line], to: Option<&StoreId>) -> Vec<Line> {
-    let (item, mut rest) = (&lines[0].item, lines.iter().map(|line| line.qty.get()).sum::<u64>());
+    let item = &lines[0].item;
     debug_assert!(lines.iter().all(|line| line.item == *item), "the lines are of one item");
-    let (stores, mut taken) = (origins.entry(item.clone()).or_default(), BTreeMap::<StoreId, u64>::new());
+    let mut rest: u64 = lines.iter().map(|line| line.qty.get()).sum();
+    let stores = origins.entry(item.clone()).or_default();
+    let mut taken = BTreeMap::<StoreId, u64>::new();
     for (had_left, is_own) in [(true, true), (true, false), (false, true), (false, false)] {
         for (store, out) in stores.iter_mut().filter(|(store, _)| (Some(*store) == to) == is_own) {
             let qty = rest.min(out.units.saturating_sub(if had_left { out.later } else { 0 }));
-            if qty > 0 {
-                (rest, out.units) = (rest - qty, out.units - qty);
-                *taken.entry(store.clone()).or_default() += qty;
-            }
+            rest -= qty;
+            out.units -= qty;
+            *taken.entry(store.clone()).or_default() += qty;
         }
     }
     *taken.entry(lines[0].store.clone()).or_default() += rest;

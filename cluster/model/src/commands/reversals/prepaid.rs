@@ -27,24 +27,19 @@ impl Inventory {
             "only the payment of an immediate order sells its goods"
         );
         let hold = self.holds.get(self.hold_of(order));
-        // The payment has sold the lines in turn, and nothing has changed the hold since.
+        // The payment has sold the lines in turn, and nothing has changed the hold since. So three lines that end at record 9 have 7, 8, 9.
         let sold = Vec::from_iter(hold.lines.iter().filter(|line| line.confirmed > 0).map(|line| line.row));
         let sales = map_of(sold.into_iter().rev().zip((0..=hold.last_seq).rev().map(Seq)));
         let order = self.orders.get(order);
         let stated = self.recent.payment_times().get(order.id).copied();
         let paid_at = stated.or(order.extension.as_ref().and_then(|it| it.paid_at));
+        // The goods left before the payment. If the times are equal, a report that arrived earlier counts as the first.
         let is_early = report.occurred_at < paid_at || (has_waited && report.occurred_at == paid_at);
         let mut handed_over = Vec::new();
         for (MergedLine { line, .. }, &qty) in lines.iter().zip(units).filter(|(_, qty)| **qty > 0) {
             let row = self.row_slot(&line.store, &line.item).expect("the order covers the line");
-            let mut line = PrepaidLine {
-                row,
-                qty,
-                paid_seq: sales[&row],
-                paid_at,
-                is_dated: stated.is_some(),
-                sale: None,
-            };
+            let is_dated = stated.is_some();
+            let mut line = PrepaidLine { row, qty, paid_seq: sales[&row], paid_at, is_dated, sale: None };
             if is_early || self.latest_count(row).is_some_and(|count| subtracts_twice(count, report, &line)) {
                 line.sale = self.redate(step, report, &line);
             }
@@ -80,8 +75,10 @@ impl Inventory {
     /// Replaces the payment's sale with one at the time of the hand-over. Returns the new sale, or `None` if it cannot be moved.
     fn redate(&mut self, step: &mut Step, report: &Report, line: &PrepaidLine) -> Option<Original> {
         let can_move = self.rows.get(line.row).sold.get() >= line.qty && self.can_redate(line.row, line.qty);
-        let (row, paid_at) = (self.live_row(line.row).filter(|_| can_move)?, line.paid_at?);
+        let row = self.live_row(line.row).filter(|_| can_move)?;
+        let paid_at = line.paid_at?;
         let sale = self.sell_at(step, report, row, line.qty, Some(report.occurred_at?));
+        // The state does not keep the payment's movement, so reconstruct it in order to reverse it.
         let mut at_payment = Original {
             seq: line.paid_seq,
             kind: MovementKind::Confirmed,
@@ -94,7 +91,7 @@ impl Inventory {
         Some(Original { tagged: TaggedOriginal::default(), ..sale })
     }
 
-    /// Undoes [`Self::redate`].
+    /// Undoes [`Self::redate`] for an event's hand-overs, and forgets them. A sale stays redated if its row is gone or at its limit.
     pub(crate) fn undo_redating(&mut self, step: &mut Step, event: &mut TrackedEvent) {
         let Some(report) = &event.report else { return };
         for line in event.handed_over.drain(..) {

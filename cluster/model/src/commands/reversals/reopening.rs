@@ -5,7 +5,7 @@ use super::reversal::Planned;
 use crate::commands::prelude::*;
 use crate::commands::transfers::arrival::arrival_block;
 use crate::types::ledger::reversal::Document;
-use crate::{ClusterTime, Irreversible, Return};
+use crate::{ClusterTime, Irreversible};
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
 /// replayed success would lose a real hand-over that reuses the id.
@@ -52,6 +52,7 @@ impl Inventory {
         returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
         let qty = original.delta.unsigned_abs();
+        // A hold or an order that was made after the original is another one with the same id.
         let found = match original.document {
             None => None,
             Some(Document::Hold(hold)) => self.holds.find(hold).and_then(|ix| {
@@ -89,12 +90,17 @@ impl Inventory {
         let order = self.orders.get(ix);
         let qty = original.delta.unsigned_abs();
         let key = self.row_key(row);
+        // The original is either a return or a fulfillment.
         if original.kind == MovementKind::Received {
             // A return's order event is written after its movements, so the first return after the original is its own.
             let part = order.returns().iter().position(|part| part.seq > original.seq);
             let has_units = |&part: &usize| {
                 let known = &order.returns()[part];
-                let lines = known.lines.iter().filter(|line| arrives_on(known, line, &key));
+                // A line names the store that its units left from, and `to` the one that they came back to, if it differs.
+                let arrives_here = |line: &&Line| {
+                    *known.to.as_ref().unwrap_or(&line.store) == key.store && line.item == key.item
+                };
+                let lines = known.lines.iter().filter(arrives_here);
                 lines.map(|line| u128::from(line.qty.get())).sum::<u128>() == u128::from(qty)
             };
             // An item that has become a kit came back as its components.
@@ -110,7 +116,9 @@ impl Inventory {
             return Err(Irreversible::SoldAtPayment);
         }
         let has_units = |&part: &usize| {
-            order.fulfillments()[part].lines.iter().any(|line| is_on(line, &key) && line.qty.get() == qty)
+            let is_original =
+                |line: &Line| line.store == key.store && line.item == key.item && line.qty.get() == qty;
+            order.fulfillments()[part].lines.iter().any(is_original)
         };
         let part = order.fulfillments().iter().position(|part| part.seq > original.seq).filter(has_units);
         let part = part.filter(|_| original.kind == MovementKind::Confirmed).ok_or(Irreversible::Kind)?;
@@ -129,7 +137,9 @@ impl Inventory {
         original: &Original,
         row: RowSlot,
     ) -> Result<Reopening, Irreversible> {
-        let (transfer, qty) = (self.transfers.get(ix), original.delta.unsigned_abs());
+        let transfer = self.transfers.get(ix);
+        let qty = original.delta.unsigned_abs();
+        // Units that no store has sent arrive as `Received`: those of a delivery, and a transfer's excess.
         let arrives_as =
             if transfer.is_delivery() { MovementKind::Received } else { MovementKind::TransferIn };
         let is_arrival = original.kind == arrives_as
@@ -176,7 +186,9 @@ impl Inventory {
         by: Attribution<'_>,
         &Planned { original, row, reopening }: &Planned<'_>,
     ) {
-        let (row, qty, seq) = (row.slot(), original.delta.unsigned_abs(), self.clock.last_seq);
+        let row = row.slot();
+        let qty = original.delta.unsigned_abs();
+        let seq = self.clock.last_seq;
         match reopening {
             Reopening::Nothing | Reopening::Fulfillment { .. } => {}
             Reopening::Cart(hold) => {
@@ -194,12 +206,13 @@ impl Inventory {
                 self.release_phantom_units(step, by, block, (row, qty));
             }
             Reopening::Arrival(ix) => {
-                // Units beyond those shipped were never in transit.
+                // Put the units back in transit, except those beyond the shipped quantity, which never were.
                 let is_receipt = original.kind == MovementKind::Received;
                 let excess = if is_receipt { self.transfers.get(ix).excess().min(qty) } else { 0 };
                 self.change_transfer(ix, |transfer| {
-                    (transfer.received, transfer.qty, transfer.last_seq) =
-                        (transfer.received - qty, transfer.qty - excess, seq.0);
+                    transfer.received -= qty;
+                    transfer.qty -= excess;
+                    transfer.last_seq = seq.0;
                     transfer.detail.iter_mut().for_each(|detail| detail.excess -= excess);
                     if transfer.in_transit() > 0 {
                         (transfer.status, transfer.ended_at) = (TransferStatus::Shipped, None);
@@ -247,13 +260,15 @@ impl Inventory {
                 return;
             }
             hold.ended_at = now;
+            // A hold without any confirmed unit no longer counts as confirmed.
             if hold.ended_by == Some(EndedBy::Confirm) && hold.lines.iter().all(|line| line.confirmed == 0) {
                 hold.ended_by = Some(EndedBy::Release);
             }
         });
     }
 
-    /// Takes the reversed units out of one fulfillment or return, and returns its order and the lines that it has lost.
+    /// Takes the reversed units out of one fulfillment or return, and returns its order and the lines that it has lost. With `is_match`,
+    /// the goods are about to be booked again, so a return keeps the content hash by which its retry is recognised.
     fn take_out_of_order(
         &mut self,
         booked: &[BookedReversal<'_>],
@@ -267,12 +282,14 @@ impl Inventory {
         };
         let rows = Vec::from_iter(booked.iter().map(|(plan, _)| self.row_key(plan.row.slot())));
         let positions: BTreeMap<_, usize> = map_of(rows.iter().map(|row| (&row.store, &row.item)).zip(0..));
+        // A returned item that has become a kit came back as its components. The first one's movement stands for its line.
         let returned = self.orders.get(ix).returns().iter().flat_map(|known| &known.lines);
         let returned = returned.filter(|_| self.rules().dated_catalog && !last.reopening.reserves());
         let first_components =
             map_of(returned.filter_map(|line| {
                 Some((line.item.clone(), self.catalog.components(&line.item)?[0].0.clone()))
             }));
+        // Removes the lines whose rows were reversed, and returns them in the order of the reversals.
         let extract = |lines: &mut Vec<Line>, to: Option<&StoreId>| {
             let position = |line: &Line| {
                 let item = first_components.get(&line.item).unwrap_or(&line.item);
@@ -290,20 +307,16 @@ impl Inventory {
             order.ended_at = None;
             let known = &mut order.detail.get_or_insert_default().fulfillments[part];
             known.content = REVERSED_CONTENT;
-            OrderEventDetail {
-                part: OrderPart::Fulfillment(known.id.clone()),
-                lines: extract(&mut known.lines, None),
-            }
+            let lines = extract(&mut known.lines, None);
+            OrderEventDetail { part: OrderPart::Fulfillment(known.id.clone()), lines }
         } else {
             order.ended_at = order.ended_at.map(|_| self.clock.now);
             let known = &mut order.detail.get_or_insert_default().returns[part];
             if !is_match {
                 known.content = REVERSED_CONTENT;
             }
-            OrderEventDetail {
-                part: OrderPart::Return(known.id.clone()),
-                lines: extract(&mut known.lines, known.to.as_ref()),
-            }
+            let lines = extract(&mut known.lines, known.to.as_ref());
+            OrderEventDetail { part: OrderPart::Return(known.id.clone()), lines }
         };
         self.change_order(ix, |known| *known = order);
         Some((ix, detail))
@@ -333,8 +346,7 @@ impl Inventory {
         block: Option<HoldId>,
         (row, qty): (RowSlot, u64),
     ) {
-        let found = block.and_then(|block| self.holds.find(block));
-        let Some(ix) = found.filter(|&ix| self.holds.get(ix).kind == HoldKind::Block) else { return };
+        let Some(ix) = block.and_then(|block| self.named_block(block)) else { return };
         if let Ok(qty) = Quantity::new(qty.min(self.holds.get(ix).reserved_on(row))) {
             let RowKey { store, item } = self.row_key(row);
             let line = MergedLine { line: &Line { store, item, qty }, qty: qty.get() };
@@ -350,13 +362,13 @@ impl Inventory {
         by: Attribution<'_>,
         mut booked: Vec<BookedReversal<'_>>,
     ) {
+        // Skip reversals without an order, so that the movements of one fulfillment or return are adjacent.
         booked.retain(|(one, _)| {
             matches!(one.reopening, Reopening::Fulfillment { .. } | Reopening::Return { .. })
         });
+        let is_match = by.code == Some(ReasonCode::Matched);
         let by_part = booked.chunk_by(|(one, _), (next, _)| one.reopening == next.reopening);
-        let parts: Vec<_> = by_part
-            .filter_map(|of_part| self.take_out_of_order(of_part, by.code == Some(ReasonCode::Matched)))
-            .collect();
+        let parts = Vec::from_iter(by_part.filter_map(|of_part| self.take_out_of_order(of_part, is_match)));
         for (ix, detail) in parts {
             if matches!(detail.part, OrderPart::Fulfillment(_)) {
                 let seq = self.clock.last_seq.next();
@@ -372,13 +384,4 @@ impl Inventory {
         self.rules().dated_catalog
             && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
     }
-}
-
-fn is_on(line: &Line, row: &RowKey) -> bool {
-    (&line.store, &line.item) == (&row.store, &row.item)
-}
-
-/// Whether a line of a return, which names the store that the units left from, came back to `row`.
-fn arrives_on(known: &Return, line: &Line, row: &RowKey) -> bool {
-    (known.to.as_ref().unwrap_or(&line.store), &line.item) == (&row.store, &row.item)
 }

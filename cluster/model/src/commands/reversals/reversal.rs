@@ -20,6 +20,7 @@ pub enum OnReturned {
     Refuse,
     /// Only the goods are put back.
     LeaveOrder,
+    /// The order gets the units back as committed, although it then has more returned than fulfilled.
     Reopen,
 }
 
@@ -45,6 +46,7 @@ impl Inventory {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
         let latest = self.latest_count(ix.slot());
+        // An *idle* count was booked or withdrawn without changing the row's latest count, so comparing that would not reveal it.
         let idle_count = count.row_number.and_then(|row| self.recent.idle_counts().get(row).copied());
         // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
         let has_earlier_change = self.rules().pending_matches
@@ -59,9 +61,8 @@ impl Inventory {
         // An import entry that matched the books has no movement. It needs one, as it may become the latest count or inherit the
         // difference.
         let is_idle = previous == latest;
-        if let Some(time) =
-            if is_idle { Some(count.time()) } else { previous.map(|it| it.utc(self.clock.utc())) }
-        {
+        let since = if is_idle { Some(count.time()) } else { previous.map(|it| it.utc(self.clock.utc())) };
+        if let Some(time) = since {
             self.materialise_from(step, ix, time);
         }
         let previous = if is_idle { self.timeline.of_row(ix.slot()).latest_count } else { previous };
@@ -103,6 +104,7 @@ impl Inventory {
             if original.tagged.is_prepaid {
                 return Err(irreversible(Irreversible::SoldAtPayment));
             }
+            // The originals must be in ledger order, which also rules out reversing one twice.
             let is_repeated =
                 planned.last().is_some_and(|last: &Planned<'_>| last.original.seq >= original.seq);
             if is_repeated || !is_reversible(original) {
@@ -118,6 +120,7 @@ impl Inventory {
             if reopening != Reopening::Nothing && !reopened.insert(row) {
                 return Err(irreversible(Irreversible::Kind));
             }
+            // Try the reversals on a copy of each row, to check that its totals stay in range.
             let projected = rows.entry(row).or_insert_with(|| self.rows.get(row.slot()).clone());
             take_back_movement(projected, original, reopening.reserves())
                 .ok_or_else(|| out_of_range(original.row.clone()))?;
@@ -168,7 +171,8 @@ impl Inventory {
     ) -> bool {
         debug_assert!(is_reversible(original), "only a movement of goods is reversed: {original:?}");
         debug_assert!(!self.is_reversed(step, original), "a movement is reversed once: {original:?}");
-        let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+        let delta = -original.delta;
+        let qty = original.delta.unsigned_abs();
         let (cause, reopened) = self.cause_of_reversal(reopening, ix.slot(), qty);
         self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
             take_back_movement(row, original, reopened.is_some()).expect("the plan has checked the totals");
@@ -196,6 +200,7 @@ impl Inventory {
                 return self.is_counted(ix.slot(), time);
             }
         } else {
+            // Only the ledger can place an undated reversal relative to a late count. A barrier makes earlier look-ups stale.
             self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
             let row = (ix.slot(), self.row_names(ix.slot()));
             self.timeline.push_barrier(&mut self.sums.keys, row, seq);
@@ -228,7 +233,8 @@ fn is_reversible(original: &Original) -> bool {
 /// Takes a movement out of a row's balances and totals. With `reserves`, its units are reserved again. Returns `None` if a total
 /// would leave its range.
 fn take_back_movement(row: &mut Row, original: &Original, reserves: bool) -> Option<()> {
-    let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+    let delta = -original.delta;
+    let qty = original.delta.unsigned_abs();
     let total = match original.kind {
         // A merge has brought the units here as an adjustment.
         _ if original.row_number != Some(row.number.get()) => None,

@@ -10,7 +10,6 @@ use crate::{EventId, Movement};
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
 /// is booked all the same, and its notice stays for a person.
 const MAX_WAITING_EVENTS: usize = 256;
-
 const MAX_WAITING_LINES: usize = 2000;
 
 /// The content hash that marks a movement as reversed by a match. A caller's reversal stores the hash of its reason instead.
@@ -29,6 +28,7 @@ impl Inventory {
             event.voids == 0 || event.standing().next().is_none(),
             "a voided event has nothing booked: {event:?}"
         );
+        // An event that is alone under its key may always wait, however many lines it has.
         let has_room = |key| {
             let others = self.recent.events_under(key).filter(|(other, it)| *other != id && it.is_pending);
             let (events, lines) =
@@ -94,6 +94,7 @@ impl Inventory {
         let goods = self.reported_goods(&event);
         if let Some(report) = &mut event.report {
             report.goods = goods;
+            // A withdrawn count must not be booked again, so it becomes a sale without goods.
             if matches!(report.what, EventKind::Count { .. }) {
                 report.what = EventKind::Sale(None);
             }
@@ -105,19 +106,22 @@ impl Inventory {
     pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
         let Some(ix) = self.orders.find(order) else { return false };
         let hold = self.holds.get(self.hold_of(ix));
-        let mut left = map_of(hold.lines.iter().map(|line| (Some(line.row), line.confirmed)));
-        self.orders.get(ix).returns().iter().flat_map(|known| &known.lines).any(|line| {
-            let units = left.entry(self.row_slot(&line.store, &line.item)).or_default();
-            units.checked_sub(line.qty.get()).map(|rest| *units = rest).is_none()
-        })
+        let mut fulfilled = map_of(hold.lines.iter().map(|line| (Some(line.row), line.confirmed)));
+        for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
+            let units = fulfilled.entry(self.row_slot(&line.store, &line.item)).or_default();
+            let Some(rest) = units.checked_sub(line.qty.get()) else { return true };
+            *units = rest;
+        }
+        false
     }
 
     /// Converts the stock movements and counts in `step.records[first..]`, up to the record `last`, to the form that a reversal needs.
     pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
         let original = |movement: &Movement| {
             let row = self.find_row(&movement.store, &movement.item);
-            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false)
-                .with_rebooking_fields(movement)
+            let row_number = row.map(|ix| self.rows.get(ix).number.get());
+            let is_reversed = false;
+            Original::of(movement, row_number, is_reversed).with_rebooking_fields(movement)
         };
         step.moved_goods(first, last).map(original).collect()
     }
@@ -133,8 +137,6 @@ impl Inventory {
 
 /// The goods of those `originals` that have not been reversed.
 pub fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
-    let standing = originals.iter().filter(|it| !it.is_reversed);
-    standing
-        .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
-        .collect()
+    let goods = |it: &Original| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?));
+    originals.iter().filter(|it| !it.is_reversed).filter_map(goods).collect()
 }
