@@ -34,13 +34,14 @@ impl<'a> Handler<'a> for AmendDelivery {
         let Self { qty, expected_at, conditions, .. } = *self;
         let ix = cx.transfer(self.transfer)?;
         let transfer = state.transfers.get(ix);
+        // The stored quantity includes the *excess*: units that arrived beyond those announced. The caller's total does not.
         let total = qty + transfer.excess();
         // A receipt may have completed the delivery before this amendment arrived. The delivery is then reopened.
         let is_overtaken = transfer.received == transfer.qty && state.live_row(transfer.to).is_some();
-        if !transfer.is_delivery()
-            || (transfer.status != TransferStatus::Shipped && !is_overtaken)
-            || total < transfer.qty - transfer.in_transit()
-        {
+        let is_amendable =
+            transfer.is_delivery() && (transfer.status == TransferStatus::Shipped || is_overtaken);
+        // The total cannot fall below the units that are no longer in transit.
+        if !is_amendable || total < transfer.qty - transfer.in_transit() {
             return Err(conflict(transfer));
         }
         conditions.check_open_qty(transfer.in_transit())?;

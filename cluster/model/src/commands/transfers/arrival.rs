@@ -18,6 +18,7 @@ impl Inventory {
         conditions: Conditions,
     ) -> Decision {
         let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        // A completed transfer can still receive a stated quantity, as excess.
         if let (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) = (transfer.status, qty) {
             return Err(conflict(transfer));
         }
@@ -66,11 +67,10 @@ impl Inventory {
         }
         for (kind, units) in [(MovementKind::TransferIn, qty - received), (MovementKind::Received, received)]
         {
-            if units == 0 {
-                continue;
+            if units > 0 {
+                self.block_arrival(step, by, ix, (to, units));
+                self.book_transfer(step, by, id, to, kind, signed(units));
             }
-            self.block_arrival(step, by, ix, (to, units));
-            self.book_transfer(step, by, id, to, kind, signed(units));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
             (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);

@@ -38,11 +38,11 @@ impl<'a> Handler<'a> for CancelTransfer<'a> {
         if state.transfers.get(ix).is_request() {
             return state.cancel_request(step, by, ix);
         }
-        let transfer @ &Transfer { id, .. } = state.transfers.get(ix);
-        if transfer.in_transit() < transfer.qty {
+        let transfer @ &Transfer { id, from, qty, .. } = state.transfers.get(ix);
+        // Once any unit has arrived, the transfer can only be closed or reversed.
+        if transfer.in_transit() < qty {
             return Err(conflict(transfer));
         }
-        let (from, qty) = (transfer.from, transfer.qty);
         if transfer.is_delivery() {
             state.book_transfer(step, by, id, from, MovementKind::Expected, -signed(qty));
         } else {

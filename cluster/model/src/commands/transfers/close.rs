@@ -1,6 +1,5 @@
 //! Ends a transfer whose remaining units will never arrive, and books them as a shortfall.
 
-use super::transit::conflict;
 use crate::TransferId;
 use crate::commands::prelude::*;
 
@@ -32,35 +31,29 @@ impl<'a> Handler<'a> for CloseTransfer<'a> {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let ix = cx.transfer(self.transfer)?;
-        state.check_is_shipped(ix)?;
         let by = cx.by.with_note(self.reason, None);
-        let transfer @ &Transfer { id, .. } = state.transfers.get(ix);
-        if transfer.status != TransferStatus::Shipped {
-            return Err(conflict(transfer));
-        }
-        let (to, rest) = (transfer.to, transfer.in_transit());
+        let transfer @ &Transfer { id, to, .. } = state.transfer_in_transit(ix)?;
+        let rest = transfer.in_transit();
         self.conditions.check_open_qty(rest)?;
         if transfer.is_delivery() {
             // A supplier's goods were never in stock, so no loss is booked.
             state.book_transfer(step, by, id, to, MovementKind::Expected, -signed(rest));
-            return Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
-                transfer.shortfall += rest;
-            }));
+        } else {
+            let item = state.rows.get(to).item;
+            if state.transfers.sums(item).shortfall + rest > MAX_TOTAL {
+                return Err(Refusal::QuantityOutOfRange { row: Some(state.row_key(to)) });
+            }
+            state.book_transfer(step, by, id, to, MovementKind::Shortfall, signed(rest));
+            // Only date the movement. The goods were on no shelf, so no count includes their loss, and the row's timeline stays as it is.
+            if let Timing::Fact { occurred_at } = cx.timing
+                && state.rules().shortfalls_dated
+                && occurred_at <= state.clock.utc().0
+            {
+                let fact = state.fact_cause(to, None, Some(occurred_at));
+                step.change_last_movement(|movement| movement.set_fact(fact));
+            }
+            state.change_sums(item, |sums| sums.shortfall += rest);
         }
-        let item = state.rows.get(to).item;
-        if state.transfers.sums(item).shortfall + rest > MAX_TOTAL {
-            return Err(Refusal::QuantityOutOfRange { row: Some(state.row_key(to)) });
-        }
-        state.book_transfer(step, by, id, to, MovementKind::Shortfall, signed(rest));
-        // The goods were on no shelf, so no count includes their loss, and the row's timeline stays as it is.
-        if let Timing::Fact { occurred_at } = cx.timing
-            && state.rules().shortfalls_dated
-            && occurred_at <= state.clock.utc().0
-        {
-            let fact = state.fact_cause(to, None, Some(occurred_at));
-            step.change_last_movement(|movement| movement.set_fact(fact));
-        }
-        state.change_sums(item, |sums| sums.shortfall += rest);
         Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
 }

@@ -20,7 +20,7 @@ impl Inventory {
     ) -> Result<TransferSlot, Refusal> {
         let (hold, qty) = (id.request_hold(), shipment.qty.get());
         let names = [source, shipment.to].map(|store| RowName { store, item });
-        let (from, to) = self.rows_of_route(names, false)?;
+        let (from, to) = self.rows_of_route(names, Timing::Decision)?;
         if let Some(ix) = self.holds.find(hold) {
             return Err(Refusal::HoldExists { hold, state: self.holds.get(ix).status() });
         }

@@ -1,6 +1,5 @@
 //! Changes when an open transfer or delivery is expected. Its movement tells the feed, and changes no balance.
 
-use super::transit::conflict;
 use crate::TransferId;
 use crate::commands::prelude::*;
 
@@ -31,12 +30,8 @@ impl<'a> Handler<'a> for Reschedule {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let ix = cx.transfer(self.transfer)?;
-        state.check_is_shipped(ix)?;
-        let transfer @ &Transfer { id, .. } = state.transfers.get(ix);
-        if transfer.status != TransferStatus::Shipped {
-            return Err(conflict(transfer));
-        }
-        state.book_transfer(step, cx.by, id, transfer.to, MovementKind::Expected, 0);
+        let &Transfer { id, to, .. } = state.transfer_in_transit(ix)?;
+        state.book_transfer(step, cx.by, id, to, MovementKind::Expected, 0);
         Ok(state.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
             transfer.detail.get_or_insert_default().expected_at = self.expected_at;
         }))

@@ -1,8 +1,10 @@
 //! Sends goods to another store, or announces a delivery from a supplier.
+//!
+//! A *fact* reports a shipment that has already happened. A *block* is a hold that keeps unsellable units off sale.
 
 use crate::commands::prelude::*;
 use crate::tables::Row;
-use crate::{BlockedGoods, Origin, ShortLine, TransferId};
+use crate::{BlockedGoods, Origin, TransferId};
 
 /// The most blocked transfers that are indexed under one row and reference. It bounds the work of a receipt.
 const MAX_BLOCKED_PER_REFERENCE: usize = 64;
@@ -86,6 +88,7 @@ impl<'a> Handler<'a> for Ship<'a> {
                 }
             });
         }
+        // A request has nothing in transit yet, so no receipt can be matched to it.
         if state.transfers.get(ix).is_request() {
             return Ok(Success::applied(ix));
         }
@@ -200,20 +203,23 @@ impl Inventory {
     ) -> Result<TransferSlot, Refusal> {
         let names = [source, shipment.to].map(|store| RowName { store, item });
         let content = self.content(&shipment);
-        let (from, to) = self.rows_of_route(names, timing.is_fact())?;
+        let (from, to) = self.rows_of_route(names, timing)?;
         let line = Line { store: source.clone(), item: item.clone(), qty };
         let qty = qty.get();
         let units = [MergedLine { line: &line, qty }];
         let block =
             shipment.from_block.map(|block| self.shipped_block(timing, block, from, &units)).transpose()?;
+        // Blocked units are reserved already and were checked above. A fact is never refused for lack of stock.
         if block.is_none() && !timing.is_fact() {
             self.check_sendable(step, from, qty)?;
         }
         self.check_bookable(from, MovementKind::TransferOut, signed(qty))?;
-        if let Some(to) = to.filter(|_| at_once) {
+        if at_once && let Some(to) = to {
             self.check_bookable(to, MovementKind::TransferIn, signed(qty))?;
             block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
+
+        // Book the departure, and the arrival too if the goods are never in transit.
         let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
         debug_assert!(
             self.rows.get(from).store != self.rows.get(to).store,
@@ -222,12 +228,10 @@ impl Inventory {
         self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let shipped_seq = self.clock.last_seq;
         // Release the block after the units have left, so that no movement shows them as available.
-        let mut blocked = match block {
-            Some((ix, goods)) => {
-                self.release_parts(step, by, ix, Some(&units), EndedBy::Release).map(|_| Some(goods))?
-            }
-            None => None,
-        };
+        if let Some((ix, _)) = block {
+            self.release_parts(step, by, ix, Some(&units), EndedBy::Release)?;
+        }
+        let mut blocked = block.map(|(_, goods)| goods);
         if at_once {
             if let Some(goods) = &mut blocked {
                 goods.arrived_in = Some(self.block_units(step, by, (id, goods), (to, qty)));
@@ -262,10 +266,8 @@ impl Inventory {
         self.check_open(ix)?;
         self.parts(ix, Some(units), |line| line.reserved)?;
         // A block can exceed the stock on hand, for example after a count.
-        let (on_hand, requested) = (self.rows.get(row).on_hand(), units[0].qty);
-        if !timing.is_fact() && on_hand < signed(requested) {
-            let line = ShortLine { row: self.row_key(row), requested, available: on_hand.max(0) };
-            return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
+        if !timing.is_fact() {
+            self.check_has_units(row, units[0].qty, self.rows.get(row).on_hand())?;
         }
         Ok((ix, BlockedGoods { from: id, reason, arrived_in: None }))
     }
@@ -282,14 +284,14 @@ impl Inventory {
     pub(super) fn rows_of_route(
         &self,
         names: [RowName<'_>; 2],
-        is_fact: bool,
+        timing: Timing,
     ) -> Result<(RowSlot, Option<RowSlot>), Refusal> {
         if names[0].store == names[1].store {
             return Err(Refusal::SameStore);
         }
         let rows = names.map(|name| self.find_row(name.store, name.item));
         if let [Some(from), to] = rows
-            && (is_fact || (to.is_none() && self.shipment_creates_row(names[1])))
+            && (timing.is_fact() || (to.is_none() && self.shipment_creates_row(names[1])))
         {
             return Ok((from, to));
         }
@@ -310,10 +312,7 @@ impl Inventory {
             return Ok(());
         }
         let sendable = self.rows.get(from).sendable().saturating_add_unsigned(self.due_on(from));
-        if sendable < signed(qty) {
-            let line = ShortLine { row: self.row_key(from), requested: qty, available: sendable.max(0) };
-            return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
-        }
+        self.check_has_units(from, qty, sendable)?;
         self.expire_due_on(step, from, fits);
         debug_assert!(
             fits(self.rows.get(from)),

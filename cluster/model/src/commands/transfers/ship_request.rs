@@ -1,8 +1,8 @@
 //! Ships a requested transfer, and frees any units left behind. A shipment reported as a fact is booked even after a cancellation.
 
 use super::transit::conflict;
+use crate::TransferId;
 use crate::commands::prelude::*;
-use crate::{ShortLine, TransferId};
 
 pub struct ShipRequest {
     pub transfer: TransferId,
@@ -45,9 +45,8 @@ impl<'a> Handler<'a> for ShipRequest {
         let request @ &Transfer { id, from, to, .. } = state.transfers.get(ix);
         let is_open = request.ended_at.is_none();
         let reference = request.tagged.reference.clone();
-        let requested =
-            request.tagged.requested.filter(|_| request.is_request() && (is_open || timing.is_fact()));
-        let requested = requested.ok_or_else(|| conflict(request))?;
+        let may_ship = request.is_request() && (is_open || timing.is_fact());
+        let requested = request.tagged.requested.filter(|_| may_ship).ok_or_else(|| conflict(request))?;
         let qty = self.qty.unwrap_or(requested);
         if qty == 0 {
             return state.cancel_request(step, cx.by, ix);
@@ -73,6 +72,7 @@ impl<'a> Handler<'a> for ShipRequest {
             transfer.tagged.shipped_at = shipped_at;
         });
         state.annotate_incoming(step, ix);
+        // The departure time only serves to match a receipt by its reference.
         if reference.is_some() {
             state.note_departure(id, timing);
         }
@@ -95,10 +95,7 @@ impl Inventory {
         requested: u64,
     ) -> Result<(), Refusal> {
         let available = self.rows.get(from).on_hand() - signed(self.extras.get(from).blocked);
-        if available < signed(qty) {
-            let line = ShortLine { row: self.row_key(from), requested: qty, available: available.max(0) };
-            return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
-        }
+        self.check_has_units(from, qty, available)?;
         if qty > requested { self.check_sendable(step, from, qty - requested) } else { Ok(()) }
     }
 }

@@ -1,7 +1,7 @@
 //! Books the movements of a transfer or an expected delivery, and records what is left in transit.
 
-use crate::TransferId;
 use crate::commands::prelude::*;
+use crate::{ShortLine, TransferId};
 
 /// The tolerated clock skew: how far a report may be dated before its transfer's shipment without being refused.
 const CLOCK_SKEW_MS: u64 = 5 * 60_000;
@@ -44,6 +44,7 @@ impl Inventory {
                 detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store));
             });
         }
+        // Blocked goods do not count as incoming, so the movement names only their destination.
         if self.rules().store_copies && transfer.blocked().is_some() {
             let to = self.row_key(transfer.to).store;
             step.change_last_movement(|movement| movement.tagged_mut().blocked_to = Some(to));
@@ -59,6 +60,7 @@ impl Inventory {
         change: impl FnOnce(&mut Transfer),
     ) -> Success {
         debug_assert!(!self.transfers.get(ix).is_request(), "a request has no units in transit");
+        // A cancellation is booked on the source row, unlike a receipt.
         if end == TransferStatus::Cancelled {
             self.announce_incoming_item(step, ix);
         }
@@ -96,6 +98,27 @@ impl Inventory {
     ) {
         let row = self.revive_row_if_removed(step, by, slot);
         self.book(step, by, row, (kind, qty, Cause::Transfer { transfer }));
+    }
+
+    /// Returns transfer `ix`, or refuses if it is only requested or has ended.
+    pub(super) fn transfer_in_transit(&self, ix: TransferSlot) -> Result<&Transfer, Refusal> {
+        self.check_is_shipped(ix)?;
+        let transfer = self.transfers.get(ix);
+        if transfer.status == TransferStatus::Shipped { Ok(transfer) } else { Err(conflict(transfer)) }
+    }
+
+    /// Refuses to take `requested` units from a row that has only `available`.
+    pub(super) fn check_has_units(
+        &self,
+        row: RowSlot,
+        requested: u64,
+        available: i64,
+    ) -> Result<(), Refusal> {
+        if available >= signed(requested) {
+            return Ok(());
+        }
+        let line = ShortLine { row: self.row_key(row), requested, available: available.max(0) };
+        Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 })
     }
 
     /// Refuses a transfer that is only requested.
