@@ -7,50 +7,36 @@ use crate::commands::prelude::*;
 use crate::commands::refunds::sharing::{Extent, RefundPlan};
 
 impl Inventory {
-    /// Cancels under the rules from before held refunds, so that every refund is due at once.
+    /// Cancels under model versions 5 to 8, in which every refund is due at once. Only version 8 has payment accounts.
     pub(crate) fn cancel_before_held_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         request: Cancel<'_>,
-        conditions: Conditions,
     ) -> Decision {
-        if !self.rules().payment_accounts {
-            return self.cancel_before_accounts(step, by, ix, request, conditions);
-        }
-        let plan = self.plan_cancellation(ix, request, conditions, |order, units| {
+        let has_accounts = self.rules().payment_accounts;
+        let mut plan = self.plan_cancellation(ix, request, |order, units| {
+            if !has_accounts {
+                return self.plan_refunded_before_accounts(order, request, units);
+            }
             let plan = self.plan_refunded(order, request, units)?;
             if let Extent::NeedsAmount { remaining } = plan.extent {
                 return Err(Refusal::RefundsMixed { remaining, needs_amount: true });
             }
             Ok(plan)
         })?;
-        self.record_chargebacks(ix, &plan.charged_back);
-        self.apply_cancellation(step, by, ix, request, plan.effect);
-        for payment in &plan.charged_back {
-            self.withdraw_refunds(step, by, ix, payment);
-        }
-        Ok(Success::applied(ix))
-    }
-
-    /// Cancels under model versions 5 to 7. A chargeback is recorded, but withdraws no refund.
-    fn cancel_before_accounts(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        request: Cancel<'_>,
-        conditions: Conditions,
-    ) -> Decision {
-        let mut plan = self.plan_cancellation(ix, request, conditions, |order, units| {
-            self.plan_refunded_before_accounts(order, request, units)
-        })?;
+        // Without accounts, an order is never marked as unpriced, and a chargeback withdraws no refund.
         if let CancelEffect::Unrefunded(cancellation) = &mut plan.effect {
-            cancellation.is_unpriced = false;
+            cancellation.is_unpriced &= has_accounts;
         }
         self.record_chargebacks(ix, &plan.charged_back);
         self.apply_cancellation(step, by, ix, request, plan.effect);
+        if has_accounts {
+            for payment in &plan.charged_back {
+                self.withdraw_refunds(step, by, ix, payment);
+            }
+        }
         Ok(Success::applied(ix))
     }
 

@@ -52,10 +52,8 @@ impl Inventory {
                 open.is_some_and(|units| rows.iter().any(|row| units.get(row) > Some(&0)))
             }
             EventKind::Return(Some(order)) => self.orders.find(order).is_some_and(|ix| {
-                let returnable = self.returnable(ix);
-                returnable
-                    .iter()
-                    .any(|&(from, qty)| qty > 0 && rows.iter().any(|&row| item(row) == item(from)))
+                let is_returned = |from: RowSlot| rows.iter().any(|&row| item(row) == item(from));
+                self.returnable(ix).iter().any(|&(from, qty)| qty > 0 && is_returned(from))
             }),
             EventKind::Delivery(_) => rows.iter().any(|&row| {
                 let transfer = self.named_transfer(report, Some(row)).map(|ix| self.transfers.get(ix));
@@ -80,6 +78,7 @@ impl Inventory {
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
         }
+        // An immediate order has sold its units at payment. Deduct the hand-overs that have been reported since.
         let mut units = map_of(hold.lines.iter().map(|line| (line.row, line.confirmed)));
         let events = self.recent.events_under(IndexKey::document(ArchiveId::Order(order.id)));
         for PrepaidLine { row, qty, .. } in events.flat_map(|(_, it)| &it.handed_over) {
@@ -145,7 +144,8 @@ impl Inventory {
         let mut named = self.transfers.arriving_with_reference(row, reference).chain(blocked).filter(|it| {
             it.tagged.reference.as_ref() == Some(reference) && it.in_transit() > 0 && had_left(it.id)
         });
-        self.transfers.find(named.next().filter(|_| named.next().is_none())?.id)
+        let only = named.next().filter(|_| named.next().is_none())?;
+        self.transfers.find(only.id)
     }
 
     /// Receives one line on the transfer that the report names, up to the units in transit.
@@ -157,6 +157,7 @@ impl Inventory {
     ) -> Result<Cover, Refusal> {
         let row = self.row_slot(&arrived.line.store, &arrived.line.item);
         let Some(ix) = self.named_transfer(report, row) else {
+            // An unknown id is a conflict. A reference that matches nothing is not, because it may belong to no transfer.
             let conflict = report.what.document().map(|_| Conflict::UnknownTransfer);
             return Ok(Cover { conflict, ..Cover::default() });
         };
@@ -165,7 +166,8 @@ impl Inventory {
         }
         let covered = arrived.qty.min(self.transfers.get(ix).in_transit());
         if let Ok(qty) = Quantity::new(covered) {
-            self.receive_transfer(step, report.by(), ix, Some(qty), false, Conditions::default())?;
+            let allow_excess = false;
+            self.receive_transfer(step, report.by(), ix, Some(qty), allow_excess, Conditions::default())?;
         }
         Ok(covering(vec![covered], Conflict::OverReceipt))
     }

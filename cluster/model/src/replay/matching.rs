@@ -13,6 +13,7 @@ const MAX_SETTLING_WORK: usize = 100_000;
 impl Inventory {
     /// Settles the events that wait for any document that `step.records[first..]` have changed.
     pub(crate) fn settle_tracked_after(&mut self, step: &mut Step, first: usize) {
+        // No event waits for a document, and no hand-over of a prepaid order may need a new date.
         if !self.recent.has_pending() && self.recent.weight(Class::Prepaid) == 0 {
             return;
         }
@@ -35,6 +36,7 @@ impl Inventory {
     /// Rebooks the events that wait for `document` and that it can cover: sales first, and otherwise in order of occurrence.
     fn settle_tracked(&mut self, step: &mut Step, document: ArchiveId) {
         let mut keys = vec![IndexKey::document(document)];
+        // A receipt may name a transfer by its reference instead of its id.
         if let ArchiveId::Transfer(id) = document
             && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
             && let Some(reference) = &transfer.tagged.reference
@@ -56,6 +58,7 @@ impl Inventory {
             let first = step.records.len();
             self.settle_tracked_event(step, id);
             step.link_movements(first);
+            // Only an event that has booked something counts as work.
             work += if step.records.len() > first { lines } else { 0 };
             if work >= MAX_SETTLING_WORK {
                 break;

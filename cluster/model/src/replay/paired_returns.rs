@@ -1,5 +1,6 @@
 //! How model version 8 pairs returns. Staff, a till and the shop may each report the same return. Units that another [`Sender`] has booked
-//! are *paired*, and not booked again. Two reports of one reporter, or of two stores, are always different goods.
+//! are *paired*, and not booked again. Two reports of one reporter, or of two stores, are always different goods. A report is *standing*
+//! unless it has been voided.
 
 use crate::commands::booking::lines::part_of;
 use crate::commands::orders::returns::OrderReturn;
@@ -51,6 +52,7 @@ impl Inventory {
                 rows.for_each(|(row, qty)| add(row.slot(), qty.into()));
             }
         }
+        // Pair each line with those units, row by row. What is left of the line must be booked.
         let (mut rest, mut paired) = (Vec::new(), BTreeMap::new());
         for line in lines {
             let mut left = line.qty.get();
@@ -110,6 +112,7 @@ impl Inventory {
         let (now, _) = self.clock.utc();
         let (rest, paired) = self.pair_return(order, Sender::Document, request.to.as_ref(), &request.lines);
         let success = self.take_back(step, by, ix, returned, (&rest, &paired))?;
+        // Track one event for each store that has received units, because reports pair only within a store.
         let mut by_store = BTreeMap::<StoreId, TrackedEvent>::new();
         for original in self.originals_in(step, first, self.clock.last_seq) {
             by_store.entry(original.row.store.clone()).or_default().booked.push(original);

@@ -1,7 +1,9 @@
 //! How model versions 5 to 7 decide the amounts of refunds. Old log entries replay under these rules; `sharing` has the current ones.
+//!
+//! A payment's *rest* is its amount less its priced refunds. An *unpriced* refund lists lines but no amount.
 
 use crate::commands::prelude::*;
-use crate::commands::refunds::sharing::{PaymentShare, share_out, total_in};
+use crate::commands::refunds::sharing::{PaymentShare, exceeds, share_out, total_in};
 
 /// Decides the refunds for a cancellation or an edit, of which there is at least one. `ends_order` tells whether the order is left with
 /// no open and no fulfilled unit. The final payment is refunded first, and then the deposits, the newest first.
@@ -27,10 +29,10 @@ pub(super) fn plan_refunds(
         return Err(remaining.map_or(unpaid, |remaining| Refusal::RefundExceedsPayment { remaining }));
     };
     // Units that were cancelled without a refund have a price too, which the rest of the payment includes.
-    let ends_order = ends_order && !order.progress().cancellations.iter().any(|known| known.was_paid);
+    let keeps_money = order.progress().cancellations.iter().any(|known| known.was_paid);
     // Unless every amount is known, the recipient prices the lines, and that price includes the deposits.
     let is_total_known = payments.iter().all(|payment| payment.amount.is_some());
-    let ends_order = ends_order && is_total_known;
+    let refunds_all = ends_order && !keeps_money && is_total_known;
     let only = |amount| Ok(vec![(first.id.clone(), amount)]);
     let has_unpriced = refunds().any(|refund| refund.amount.is_none());
     let has_priced = refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
@@ -42,6 +44,7 @@ pub(super) fn plan_refunds(
     match stated {
         Some(amount) => {
             let shares = share_out(amount, &rests).ok_or(Refusal::RefundExceedsPayment { remaining })?;
+            // There are no shares only for an amount of 0.
             match shares.is_empty() {
                 true if amount.currency() == paid.currency() => only(stated),
                 true => Err(Refusal::RefundExceedsPayment { remaining }),
@@ -49,10 +52,11 @@ pub(super) fn plan_refunds(
                 false => Ok(shares),
             }
         }
+        // Without a stated amount, a refund is 0 if nothing is left, all rests if the order ends, and otherwise unpriced.
         None if has_priced && rests.is_empty() => only(Some(remaining)),
         None if has_unpriced => only(None),
-        None if ends_order && rests.is_empty() => only(Some(remaining)),
-        None if ends_order && (has_priced || refunds().next().is_none()) => Ok(rests),
+        None if refunds_all && rests.is_empty() => only(Some(remaining)),
+        None if refunds_all && (has_priced || refunds().next().is_none()) => Ok(rests),
         // A refund without an amount names one payment, which may be smaller than the price of its lines.
         None if has_priced || (is_shared && is_total_known) => {
             Err(Refusal::RefundsMixed { remaining, needs_amount: true })
@@ -68,10 +72,11 @@ pub(super) fn plan_single_refund(
     takes_all: bool,
 ) -> Result<PaymentShare, Refusal> {
     let paid = order.accepted().next().expect("a paid order has an accepted payment");
-    if let (Some(remaining), Some(refund)) = (order.account(paid).rest, stated)
-        && (refund.currency() != remaining.currency() || refund > remaining)
+    if let Some(remaining) = order.account(paid).rest
+        && exceeds(stated, Some(remaining))
     {
         return Err(Refusal::RefundExceedsPayment { remaining });
     }
-    Ok((paid.id.clone(), stated.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0))))
+    let is_whole_order = takes_all && order.recorded_lines() == 0;
+    Ok((paid.id.clone(), stated.or(paid.amount.filter(|_| is_whole_order))))
 }

@@ -1,4 +1,7 @@
 //! How model versions 7 and 8 book a store's report of goods.
+//!
+//! A report is *tracked* while its booking may still change. Its *document* is the order, transfer or block that it names. Units are
+//! *covered* if the document accepts them, and *paired* if another reporter has already booked them.
 
 use super::documents::Cover;
 use crate::Conflict;
@@ -18,17 +21,15 @@ impl Inventory {
         report: Report,
     ) -> Result<Option<Conflict>, Refusal> {
         self.check_new_report(&report)?;
+        let has_waited = false;
         if !self.rules().pending_matches {
-            return Ok(self.book_report(step, report, false)?.1);
+            return Ok(self.book_report(step, report, has_waited)?.1);
         }
         let unnamed = DerivedId::FirstMovement(self.clock.last_seq.next());
         let id = report.event.as_ref().map_or_else(|| unnamed.get(), |event| event_id(&report.store, event));
-        let (event, conflict) = self.book_report(step, report, false)?;
-        if event.is_pending
-            || !event.handed_over.is_empty()
-            || event.pairing_order().is_some()
-            || self.recent.events().get(id).is_some()
-        {
+        let (event, conflict) = self.book_report(step, report, has_waited)?;
+        let may_change = event.is_pending || !event.handed_over.is_empty() || event.pairing_order().is_some();
+        if may_change || self.recent.events().get(id).is_some() {
             self.track_event(step, id, event.with_first_booking(self.clock.last_seq));
             self.prefer_first_return(step, id);
         }
@@ -42,8 +43,9 @@ impl Inventory {
         id: u128,
         event: TrackedEvent,
     ) -> Option<Conflict> {
+        let has_waited = true;
         let (booked, conflict) =
-            self.book_report(step, event.report?, true).expect("the report has been checked");
+            self.book_report(step, event.report?, has_waited).expect("the report has been checked");
         self.track_event(step, id, TrackedEvent { first_booked: event.first_booked, ..booked });
         conflict
     }
@@ -84,6 +86,7 @@ impl Inventory {
             self.date_movements_at(step, first, report.event.as_ref(), accepted);
             self.note_occurrence(step, first, occurred_at.min(now));
         }
+        // Describe the booking for the tracker. `SoldAtPayment` is a conflict even if every unit is covered.
         let mut event = TrackedEvent { paired, ..TrackedEvent::default() };
         let conflict =
             cover.conflict.filter(|conflict| !rest.is_empty() || *conflict == Conflict::SoldAtPayment);

@@ -10,7 +10,7 @@ use crate::tables::recent::events::{EventKind, Report, Sender};
 /// The most reports of one order that a return or a void considers. It bounds their work.
 const MAX_PAIRED_REPORTS: usize = 256;
 
-/// By row, what the standing events of an order have reported.
+/// By row, what an order's events have reported, unless they were voided.
 #[derive(Default)]
 struct TillTally {
     rung_up: BTreeMap<RowSlot, u64>,
@@ -53,11 +53,9 @@ impl Inventory {
         reference: Option<&Reference>,
         fits: impl Fn(OrderSlot) -> bool,
     ) -> Option<OrderId> {
-        let found = self
-            .orders_for_till_reference(store, reference)
-            .into_iter()
-            .filter_map(|id| self.orders.find(id));
-        let orders = found.filter(|&ix| fits(ix)).map(|ix| self.orders.get(ix));
+        let ids = self.orders_for_till_reference(store, reference).into_iter();
+        let orders =
+            ids.filter_map(|id| self.orders.find(id)).filter(|&ix| fits(ix)).map(|ix| self.orders.get(ix));
         orders.min_by_key(|order| (order.created_at(), order.id)).map(|order| order.id)
     }
 
@@ -69,8 +67,9 @@ impl Inventory {
         }
         let EventKind::Sale(Some(order)) = report.what else { return (lines, Vec::new()) };
         let tally = self.till_tally(order, report);
-        let Some(ix) = self.orders.find(order).filter(|_| report.is_rung_up() || !tally.rung_up.is_empty())
-        else {
+        // A sale pairs only if a till has rung the order up, in this report or another.
+        let involves_till = report.is_rung_up() || !tally.rung_up.is_empty();
+        let Some(ix) = self.orders.find(order).filter(|_| involves_till) else {
             return (lines, Vec::new());
         };
         let (ordered, mut reported) = (self.ordered_units(ix), BTreeMap::new());
@@ -88,13 +87,12 @@ impl Inventory {
                 [&ordered, &open, &reported, &tally.rung_up].map(|units| units_on(units, row));
             let gone = ordered.saturating_sub(open);
             let pairable = if report.is_rung_up() {
+                // If 3 have been handed over and 1 was rung up before, up to 2 of this sale are the same goods.
                 gone.saturating_sub(rung_up)
             } else {
                 // Whoever reports a hand-over sees the order, so the open units come first.
-                rung_up
-                    .min(gone)
-                    .saturating_sub(units_on(&tally.paired, row))
-                    .min(reported.saturating_sub(open))
+                let unpaired = rung_up.min(gone).saturating_sub(units_on(&tally.paired, row));
+                unpaired.min(reported.saturating_sub(open))
             };
             let qty = pairable.saturating_sub(units_on(&paired, row)).min(line.qty.get());
             add_units(&mut paired, row, qty);
@@ -128,10 +126,8 @@ impl Inventory {
         let mut tally = TillTally::default();
         for (_, event) in self.recent.events_under(IndexKey::pairing(order)) {
             let TrackedEvent { report: Some(other), voids: 0, paired, .. } = event else { continue };
-            if other.what != EventKind::Sale(Some(order))
-                || other.store != report.store
-                || other.event == report.event
-            {
+            let is_sale_here = other.what == EventKind::Sale(Some(order)) && other.store == report.store;
+            if !is_sale_here || other.event == report.event {
                 continue;
             }
             paired.iter().for_each(|&(row, qty)| add_units(&mut tally.paired, self.current_slot(row), qty));

@@ -24,6 +24,7 @@ impl Inventory {
         let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
         let originals = self.voided_originals(step, void, id)?.unwrap_or_default();
         let planned = self.plan_reversals(step, &originals, OnReturned::LeaveOrder)?;
+        // Plan again only to learn whether a return stands in the way. The void is booked regardless.
         let is_returned = self.plan_reversals(step, &originals, OnReturned::Refuse).is_err();
         self.book_reversals(step, by, &planned, Some(&void.event.id), 0);
         Ok(is_returned.then_some(Conflict::VoidedAfterReturn))

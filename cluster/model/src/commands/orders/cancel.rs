@@ -78,11 +78,10 @@ impl<'a> Handler<'a> for Cancel<'a> {
         let ix = cx.order(self.order)?;
         let by = cx.by.with_note(self.reason, None);
         if !state.rules().held_refunds {
-            return state.cancel_before_held_refunds(step, by, ix, *self, self.conditions);
+            return state.cancel_before_held_refunds(step, by, ix, *self);
         }
-        let plan = state.plan_cancellation(ix, *self, self.conditions, |order, units| {
-            state.plan_refunded(order, *self, units)
-        })?;
+        let plan =
+            state.plan_cancellation(ix, *self, |order, units| state.plan_refunded(order, *self, units))?;
         state.record_chargebacks(ix, &plan.charged_back);
         state.record_paid_for_lines(ix, &plan.effect);
         state.apply_cancellation(step, by, ix, *self, plan.effect);
@@ -108,22 +107,27 @@ impl Cancel<'_> {
         if self.lines.is_some() || order.ended_at.is_none() {
             return Ok(None);
         }
+        retry_if(self.matches_ending(state, order), ix, order.status_seq)
+    }
+
+    /// Whether an ended order is in the state that a success would promise: the named refund is due, or none is if the caller waived it.
+    fn matches_ending(&self, state: &Inventory, order: &Order) -> bool {
+        // The refund, or the cancellation without one, that has ended the order.
         let refunded = order.refunds().iter().find(|known| known.seq.0 == order.status_seq);
         let unrefunded = order.progress().cancellations.iter().find(|known| known.seq.0 == order.status_seq);
-        // A success promises that the named refund is due, or that none is if the caller waived it. The earlier ending must match.
-        let is_reached = match (self.unpaid_hash(state.rules()), order.status) {
-            (Some(hash), _) => {
-                let is_same = refunded.is_some_and(|known| known.content == state.content(self))
-                    || unrefunded
-                        .is_some_and(|known| known.content == Unrefunded(*self).hash(LineOrder::Sorted));
-                (is_same && self.refund.is_none())
-                    || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(hash))
-            }
+        if let Some(hash) = self.unpaid_hash(state.rules()) {
+            let is_same = refunded.is_some_and(|known| known.content == state.content(self))
+                || unrefunded.is_some_and(|known| known.content == Unrefunded(*self).hash(LineOrder::Sorted));
+            let is_same_unpaid =
+                order.extension.as_ref().is_some_and(|known| known.cancellation == Some(hash));
+            // The caller has already looked for a record with the named refund id, so any record here belongs to another request.
+            return (is_same && self.refund.is_none()) || is_same_unpaid;
+        }
+        match order.status {
             _ if self.no_refund && refunded.is_some() => false,
-            (_, OrderStatus::Expired) => !state.rules().expired_orders_cancel,
-            (_, status) => status == OrderStatus::Cancelled || refunded.is_some() || unrefunded.is_some(),
-        };
-        retry_if(is_reached, ix, order.status_seq)
+            OrderStatus::Expired => !state.rules().expired_orders_cancel,
+            status => status == OrderStatus::Cancelled || refunded.is_some() || unrefunded.is_some(),
+        }
     }
 
     /// Hashes the refund id and amount, if any. An unpaid order records no refund, so it stores this hash to recognise a retry.

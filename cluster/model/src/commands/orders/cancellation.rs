@@ -18,9 +18,7 @@ pub struct CancelPlan<'a> {
 
 pub enum CancelEffect<'a> {
     /// The order awaits payment or has expired. Cancelling an expired order stops a late payment from buying it.
-    Unpaid {
-        is_expired: bool,
-    },
+    Unpaid,
     /// The order is committed but unpaid or wholly charged back, or its caller has waived the refund.
     Unrefunded(UnrefundedCancellation<'a>),
     Refunded(RefundedCancellation<'a>),
@@ -58,7 +56,6 @@ impl Inventory {
         &self,
         ix: OrderSlot,
         request: Cancel<'a>,
-        conditions: Conditions,
         plan_refunded: impl FnOnce(&Order, CancelledUnits<'a>) -> Result<RefundedCancellation<'a>, Refusal>,
     ) -> Result<CancelPlan<'a>, Refusal> {
         let mut order = Cow::Borrowed(self.orders.get(ix));
@@ -67,11 +64,11 @@ impl Inventory {
             order.to_mut().progress_mut().charged_back.extend_from_slice(&charged_back);
         }
         if !order.awaits_fulfillment() {
-            let effect = plan_unpaid(&order, request)?;
-            self.check_conditions(conditions, self.hold_of(ix), None)?;
-            return Ok(CancelPlan { charged_back, effect });
+            check_unpaid_cancellation(&order, request)?;
+            self.check_conditions(request.conditions, self.hold_of(ix), None)?;
+            return Ok(CancelPlan { charged_back, effect: CancelEffect::Unpaid });
         }
-        self.check_conditions(conditions, self.hold_of(ix), request.lines)?;
+        self.check_conditions(request.conditions, self.hold_of(ix), request.lines)?;
         let units = self.cancelled_units(ix, request.lines)?;
         let effect = if owes_refund(&order, request) {
             CancelEffect::Refunded(plan_refunded(&order, units)?)
@@ -109,11 +106,14 @@ impl Inventory {
         request: Cancel<'_>,
         units: CancelledUnits<'a>,
     ) -> Result<RefundedCancellation<'a>, Refusal> {
-        let plan = match request.amount {
+        let mut plan = match request.amount {
             Some(amount) => RefundPlan { shares: share_amount(order, amount, None)?, extent: Extent::Shares },
             None => share_lines(order, units.takes_all, units.is_unfulfilled),
         };
-        let plan = if request.hold_refund { plan.held_if_unpriced() } else { plan };
+        let is_unpriced = matches!((&plan.extent, &plan.shares[..]), (Extent::Lines { .. }, [(_, None)]));
+        if request.hold_refund && is_unpriced {
+            plan.extent = Extent::Held;
+        }
         Ok(self.refunded_cancellation(order, request, units, plan))
     }
 
@@ -155,25 +155,19 @@ impl Inventory {
         effect: CancelEffect<'_>,
     ) {
         match effect {
-            CancelEffect::Unpaid { is_expired } => self.cancel_unpaid(step, by, ix, request, is_expired),
+            CancelEffect::Unpaid => self.cancel_unpaid(step, by, ix, request),
             CancelEffect::Unrefunded(plan) => self.cancel_unrefunded(step, by, ix, request, plan),
             CancelEffect::Refunded(plan) => self.cancel_refunded(step, by, ix, plan),
         }
     }
 
     /// Cancels a whole placed or expired order: releases its units, refunds its deposits and makes its authorizations due for a void.
-    fn cancel_unpaid(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: OrderSlot,
-        request: Cancel<'_>,
-        is_expired: bool,
-    ) {
+    fn cancel_unpaid(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, request: Cancel<'_>) {
         debug_assert!(
             !self.orders.get(ix).is_paid(),
             "a paid order is cancelled with a refund or a record of why it has none"
         );
+        let is_expired = self.orders.get(ix).status == OrderStatus::Expired;
         let kind = if is_expired {
             self.change_hold(self.hold_of(ix), |hold| {
                 hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
@@ -181,6 +175,7 @@ impl Inventory {
             });
             OrderEventKind::CancelledAfterExpiry
         } else {
+            // Units that were handed over before payment count as released, not as expired.
             self.clear_confirmed_units(self.hold_of(ix), false);
             self.release_cancelled(step, by, ix, None);
             OrderEventKind::Cancelled
@@ -251,6 +246,7 @@ impl Inventory {
         self.update_picks(step, by, ix, &[]);
     }
 
+    /// Releases `lines` from the order's hold, or all of its open units for `None`.
     fn release_cancelled(
         &mut self,
         step: &mut Step,
@@ -266,6 +262,7 @@ impl Inventory {
     /// emit the event that lists the cancelled units, because the order stores that event's sequence number.
     fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot) {
         let is_cancelled = self.holds.get(self.hold_of(ix)).status() == HoldStatus::Released;
+        // That event is the next record, or the one after `Cancelled`.
         self.end_if_settled(ix, Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled)));
         if is_cancelled {
             self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
@@ -273,14 +270,13 @@ impl Inventory {
     }
 }
 
-/// Plans the cancellation of an order that does not await fulfillment. It must be placed or expired, and be cancelled as a whole.
-fn plan_unpaid<'a>(order: &Order, request: Cancel<'a>) -> Result<CancelEffect<'a>, Refusal> {
+/// Checks the cancellation of an order that does not await fulfillment. It must be placed or expired, and be cancelled as a whole.
+fn check_unpaid_cancellation(order: &Order, request: Cancel<'_>) -> Result<(), Refusal> {
     // Deposits are refunded in full, so a stated amount is refused rather than ignored.
     let is_partial =
         request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
     match order.status {
-        OrderStatus::Placed if !is_partial => Ok(CancelEffect::Unpaid { is_expired: false }),
-        OrderStatus::Expired if !is_partial => Ok(CancelEffect::Unpaid { is_expired: true }),
+        OrderStatus::Placed | OrderStatus::Expired if !is_partial => Ok(()),
         _ => Err(order.conflict()),
     }
 }

@@ -52,6 +52,7 @@ impl<'a> Handler<'a> for EditOrder<'a> {
         let content = state.content(self);
         state.check_lines_changeable(ix, conditions, order.progress().edited_lines())?;
         state.check_edit_is_current(ix, conditions)?;
+        // Plan the refund first, because it may be refused.
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) if state.rules().payment_accounts => share_amount(order, amount, None)?,
             Some(amount) => state.plan_edit_refund_before_accounts(ix, amount)?,
@@ -59,8 +60,14 @@ impl<'a> Handler<'a> for EditOrder<'a> {
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
         let before = state.open_rows(ix);
-        let replaced = (Some(old_hold), None);
-        let launches = state.plan_launches(step, replaced, (&[], &request.lines), terms, Excess::Refuse)?;
+        // Choose the stores for the new lines and reserve them. `swap_hold` is the last step that can refuse.
+        let launches = state.plan_launches(
+            step,
+            (Some(old_hold), None),
+            (&[], &request.lines),
+            terms,
+            Excess::Refuse,
+        )?;
         let bound = state.source(terms, &request.lines, Some(old_hold), false)?;
         state.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
         state.update_launch_allowance(state.hold_of(ix), launches);
@@ -121,6 +128,7 @@ impl Inventory {
         let added = self.excess_over(&after, before);
         let removed = self.excess_over(before, &after);
         if self.rules().edits_explained && by.reason.is_some_and(|reason| reason.as_str() == WEIGHED) {
+            // The edit states what goods sold by weight really weigh, so remember the new quantity of each changed line.
             let changed = after.iter().filter(|(row, qty)| before.get(row).is_some_and(|old| old != *qty));
             let weights = changed.filter_map(|(&row, &qty)| Some((id.clone(), self.line_on(row, qty)?)));
             let weights = Vec::from_iter(weights);

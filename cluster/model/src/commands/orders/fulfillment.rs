@@ -73,6 +73,7 @@ impl Inventory {
             Refusal::ExceedsHold { lines, omitted, .. } => Refusal::ExceedsOrder { lines, omitted },
             other => other,
         })?;
+        // A request for all open units is exempt, so that an order with a full history can still end.
         if requested.is_some() && (recorded + parts.len()) as u64 > MAX_RECORDED_LINES {
             return Err(Refusal::OrderHistoryFull);
         }

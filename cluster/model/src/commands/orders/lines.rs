@@ -103,6 +103,7 @@ impl Inventory {
         let may_keep = order.detail.is_some()
             || (self.rules().replacements_recorded && self.has_content(old_hold.content, request));
         if may_keep && self.reserves_exactly(old, &merged) && !self.has_sold_units(ix) {
+            // The response names the event that gave the order this hold: `LinesReplaced`, or else `Placed`.
             let seq = Seq(old_hold.made_seq.max(order.made_seq - 1)).next();
             self.mark_forced_if_requested(old, terms);
             return Ok(Success::unchanged(ix, seq));
@@ -110,6 +111,8 @@ impl Inventory {
         let (owner, deadline) = (old_hold.owner.clone(), NewDeadline::of(old_hold));
         // An order whose payment was revoked is unpaid again, but may have cancelled units.
         let has_history = is_committed || !order.tagged.rare.revoked.is_empty();
+
+        // Check the new lines, which must be granted in full. `with_history` runs before `grant` too, because that may expire holds.
         self.check_new_hold(step, hold)?;
         self.check_hold_limits(merged.len(), None)?;
         let mut claims = self.claims(&merged, Some(old))?;
@@ -117,6 +120,8 @@ impl Inventory {
             self.with_history(old, &claims)?;
         }
         self.grant(step, terms, &mut claims, false)?;
+
+        // Read what the new hold inherits, and then release the old one.
         let carried = if has_history { Some(self.with_history(old, &claims)?) } else { None };
         let has_grown = !is_committed && self.rules().stale_requests_refused && self.adds_units(old, &claims);
         let exemptions = self.plan_exemptions(old);
@@ -134,11 +139,13 @@ impl Inventory {
             self.change_hold(old, |hold| hold.lines = hold.reserved_lines().map(open_only).collect());
         }
         self.clear_confirmed_units(old, false);
-        let before =
+        let open_before =
             (is_committed && self.rules().filed_reports).then(|| self.order_units(ix, |line| line.reserved));
         let (reason, first_record) = (Reason::new(LINES_REPLACED).ok(), step.records.len());
         let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
         self.release_parts(step, releasing, old, None, EndedBy::Replacement)?;
+
+        // Make the new hold, and attach it to the order.
         let hold_request = HoldRequest::for_order(id, hold, None, owner.as_ref());
         let new = self.make_hold(step, by, &hold_request, (content, deadline), &claims);
         if let Some(mut lines) = carried {
@@ -171,36 +178,40 @@ impl Inventory {
             Some(EndedBy::Replacement),
             "an order has one open hold"
         );
-        if let Some(before) = before {
+        if let Some(before) = open_before {
             self.record_moves(ix, &before);
         }
-        // The order joins the back of the queue on new rows, and on oversold rows of which it takes more. Forced goods are in hand.
+        self.requeue_for_claims(ix, &claims, terms);
+        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+        // The event lists the stores of both holds, so that a store which loses the order receives it too.
+        if self.rules().events_list_stores
+            && let Some(Record::Order(event)) = step.records.last_mut()
+        {
+            event.stores = self.stores_of(&[old, new]);
+        }
+        Ok(Success::applied(ix))
+    }
+
+    /// Sends the order to the back of the queue on its new rows, and on oversold rows of which it takes more. Forced goods are already in
+    /// hand, so they do not queue.
+    fn requeue_for_claims(&mut self, ix: OrderSlot, claims: &[Claim], terms: &Terms<'_>) {
         let forced = self.forced_rows(terms);
+        let is_new = |claim: &&Claim| claim.more() == claim.line().granted;
         let must_queue = |claim: &&Claim| {
-            let HoldLine { row, granted, .. } = claim.line();
+            let row = claim.line().row;
             let RowKey { store, item } = self.row_key(row);
-            (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
-                && !forced.contains(&store, &item)
+            let adds_to_oversold = claim.more() > 0 && self.rows.get(row).available < 0;
+            (is_new(claim) || adds_to_oversold) && !forced.contains(&store, &item)
         };
-        let claimed: BTreeSet<RowSlot> =
-            set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
+        let claimed = set_of(claims.iter().filter(must_queue).map(|claim| claim.line().row));
         // Drop any queue position that is left from an earlier, ended claim on a row that is new again.
-        let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
-        let new_rows: BTreeSet<RowSlot> = set_of(new_rows.map(|claim| claim.line().row));
+        let new_rows = set_of(claims.iter().filter(is_new).map(|claim| claim.line().row));
         self.change_order(ix, |order| {
             if let Some(extension) = &mut order.extension {
                 extension.row_places.retain(|known| !new_rows.contains(&known.row));
             }
         });
         self.queue_order(ix, |row| claimed.contains(&row));
-        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
-        // The event lists the stores of both holds, so that a store which loses the order receives it too.
-        if let Some(Record::Order(event)) =
-            step.records.last_mut().filter(|_| self.rules().events_list_stores)
-        {
-            event.stores = self.stores_of(&[old, new]);
-        }
-        Ok(Success::applied(ix))
     }
 
     /// Whether the new `claims` raise any item's total, summed over all stores, above that in the unpaid order's `old` hold.
@@ -259,11 +270,13 @@ impl Inventory {
         let tags = &self.orders.get(ix).tagged;
         let mut moved_out = self.units_in(&tags.rare.moved_out);
         let mut moved_in = self.units_in(&tags.rare.moved_in);
+        // A loss has moved out as far as other rows have gained its item. It also cancels earlier moves into its row.
         let mut arrivals = self.by_item(&gained);
         for (row, qty) in lost.iter() {
             moved_out.add(row, arrivals.take(self.final_id(&row.item), qty));
             moved_in.take(row, qty);
         }
+        // Likewise, a gain has moved in as far as other rows have lost its item.
         let mut departures = self.by_item(&lost);
         for (row, qty) in gained.iter() {
             let moved = departures.take(self.final_id(&row.item), qty);

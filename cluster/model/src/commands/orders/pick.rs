@@ -50,12 +50,13 @@ impl<'a> Handler<'a> for Pick<'a> {
         state.check_awaits_fulfillment(ix)?;
         state.check_conditions(conditions, state.hold_of(ix), lines)?;
         let merged = match lines {
+            // A request may only clear rows. Otherwise `merge_lines` refuses an empty list.
             Some([]) if !cleared.is_empty() => Some(Default::default()),
             lines => lines.map(merge_lines).transpose()?,
         };
-        let named = state.open_units(ix, merged.as_deref(), 0)?;
+        let recorded_lines = 0; // Picks replace each other, so they have no history.
+        let named = state.open_units(ix, merged.as_deref(), recorded_lines)?;
         let before = state.picked(ix);
-        let mut picked = before.clone();
         for (row, expected) in if_picked {
             let slot = state.row_slot(&row.store, &row.item);
             let picked = slot.and_then(|slot| before.get(&slot).copied()).unwrap_or(0);
@@ -63,6 +64,7 @@ impl<'a> Handler<'a> for Pick<'a> {
                 return Err(Refusal::PicksChanged { picked });
             }
         }
+        let mut picked = before.clone();
         for slot in cleared.iter().filter_map(|row| state.row_slot(&row.store, &row.item)) {
             picked.remove(&slot);
         }
@@ -122,6 +124,7 @@ impl Inventory {
             picks.is_empty() || self.orders.get(ix).awaits_fulfillment(),
             "only an order that awaits fulfillment has picks"
         );
+        // A store that is still ready keeps its time. Removing it from `is_complete` leaves only the stores that may be newly ready.
         let mut ready = self.orders.get(ix).progress().ready.clone();
         ready.retain(|(store, _)| is_complete.remove(store) == Some(true));
         let new: Vec<StoreId> =

@@ -1,4 +1,6 @@
 //! Places an order, from lines or from a cart.
+//!
+//! A *cart* is a hold that has no order yet, and a *checkout* makes it an order's hold. A *launch* limits an item's sale.
 
 use super::basket::OrderedLines;
 use crate::commands::booking::terms::GoodsChecks;
@@ -60,6 +62,7 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
         if let Some(ix) = self.order_of_cart(state, cx.subject) {
             let order = state.orders.get(ix);
+            // A second checkout of a cart returns its order even if the requests differ, unless it was priced for other goods.
             if !state.has_content(order.content, self) {
                 state.check_expected_hold(order.id, self.checks.expected, state.hold_of(ix))?;
             }
@@ -73,9 +76,12 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let Self { id, hold, basket, .. } = self;
+        // Check the time to live and the rerouting group now. The number of lines is checked when they are claimed, so it is 0 here.
         if self.fulfillment.is_some() {
             state.check_hold_limits(0, hold.ttl_ms)?;
-            if let Some(rerouting) = basket.terms.rerouting.filter(|to| state.group(&to.group).is_none()) {
+            if let Some(rerouting) = basket.terms.rerouting
+                && state.group(&rerouting.group).is_none()
+            {
                 return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
             }
         }
@@ -91,7 +97,9 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
             (state.clock.last_seq.0, launches)
         };
         let success = state.add_order(step, Attribution { reference: self.reference, ..cx.by }, self, place);
-        if let Some(ix) = launches.as_ref().and_then(|_| state.holds.find(hold.hold)) {
+        if launches.is_some()
+            && let Some(ix) = state.holds.find(hold.hold)
+        {
             state.update_launch_allowance(ix, launches);
         }
         Ok(success)
@@ -125,6 +133,7 @@ impl Content for PlaceOrder<'_> {
             hash.update(reference.map_or("", Reference::as_str).as_bytes());
             hash.digest()
         } else {
+            // The `Result` only tells a cart from lines in the encoding. It is no error.
             let goods = if self.is_cart { Err(hold.hold) } else { Ok(order.of(basket.sourced)) };
             content_hash(&(goods, self.fulfillment.unwrap_or_default(), hold.ttl_ms, hold.owner, reference))
         });
@@ -169,6 +178,7 @@ impl Inventory {
             hold.terms.has_default_deadline &= wanted.expiry == Expiry::Default;
         });
         let deadline = self.checkout_deadline(ix, wanted);
+        // A checkout may postpone or remove the deadline, but never brings it forward.
         let is_removed = wanted.expiry == Expiry::Never && old_deadline.is_some();
         if is_removed || deadline.at > old_deadline {
             self.set_deadline(step, by, ix, deadline);
@@ -198,7 +208,8 @@ impl Inventory {
         self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
         let stopped = self.stopped_rows(self.holds.get(ix));
         self.check_rows_available(ix, |row| self.is_off_sale(row) || stopped.contains_key(&row))?;
-        if matches!(terms.order, Some((_, true))) {
+        // An immediate order sells its goods at payment, so they must have arrived.
+        if terms.order.is_some_and(|(_, is_immediate)| is_immediate) {
             self.check_arrived(ix, None)?;
         }
         Ok(ix)
@@ -223,6 +234,7 @@ impl Inventory {
         let hold = request.hold.hold;
         let terms = request.basket.terms;
         let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
+        // Record the kits' components as they are now, and the *loose sets*: complete sets of them that were ordered separately.
         let kits = if request.is_cart {
             self.take_cart_kits(hold)
         } else {

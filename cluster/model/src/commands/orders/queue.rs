@@ -37,10 +37,7 @@ impl Inventory {
     /// claim is not indexed yet, so `held_without_order` includes its own units, which are subtracted.
     fn new_place(&self, row: RowSlot, own: u64, place: u64) -> RowPlace {
         let waits = self.rows.get(row).available < 0;
-        RowPlace {
-            row,
-            place,
-            holds_ahead: if waits { self.held_without_order(row).saturating_sub(own) } else { 0 },
-        }
+        let holds_ahead = if waits { self.held_without_order(row).saturating_sub(own) } else { 0 };
+        RowPlace { row, place, holds_ahead }
     }
 }

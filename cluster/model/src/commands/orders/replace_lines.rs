@@ -63,7 +63,10 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
         state.check_lines_changeable(ix, conditions, order.replacements().len())?;
         let request = (hold, &NewLines(order.id, basket));
         let launches = if order.awaits_fulfillment() {
-            state.check_totals(ix, basket.items())?;
+            // A committed order must keep the total of each item, so the launch limits need no check.
+            let open = state.holds.get(state.hold_of(ix)).reserved_lines();
+            let open = open.map(|(row, qty)| (state.row_key(row).item, u128::from(qty)));
+            compare_totals(order.id, state.stocked_units(basket.items(), &[]), open)?;
             None
         } else {
             let replaced = (Some(state.hold_of(ix)), None);
@@ -77,11 +80,12 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
         if success.repeats.is_none() || state.rules().recalls_by_unit {
             state.record_kits(ix, basket.items());
         }
-        let is_change = state.end_rerouting_unless_covering(ix, basket.sourced)
-            && state.rules().ending_rerouting_is_change;
+        let has_ended_rerouting = state.end_rerouting_unless_covering(ix, basket.sourced);
+        let is_change = has_ended_rerouting && state.rules().ending_rerouting_is_change;
         if is_change && success.repeats.is_some() {
             // The lines are the same, but the order's stores must learn that they no longer move.
             state.emit_order_event(step, cx.by, ix, OrderEventKind::LinesReplaced, None);
+            // A retry must name this event, so update the replacement that was just recorded.
             let seq = state.clock.last_seq;
             state.change_order(ix, |order| {
                 if let Some(last) = order.extension.as_mut().and_then(|ext| ext.replacements.last_mut()) {
@@ -90,18 +94,5 @@ impl<'a> Handler<'a> for ReplaceOrderLines<'a> {
             });
         }
         Ok(if is_change { Success::applied(ix) } else { success })
-    }
-}
-
-impl Inventory {
-    /// Refuses lines whose total of any item differs from the order's open units.
-    fn check_totals<'a>(
-        &self,
-        ix: OrderSlot,
-        requested: impl Iterator<Item = (&'a ItemId, u64)>,
-    ) -> Result<(), Refusal> {
-        let open = self.holds.get(self.hold_of(ix)).reserved_lines();
-        let open = open.map(|(row, qty)| (self.row_key(row).item, u128::from(qty)));
-        compare_totals(self.orders.get(ix).id, self.stocked_units(requested, &[]), open)
     }
 }

@@ -27,6 +27,7 @@ impl<'a> Handler<'a> for Reroute<'a> {
 
     fn work(&self, scale: &Scale<'_>) -> Work {
         let (admission, lines) = (scale.admission, scale.size.lines);
+        // Each line that may be short is compared with each store of the group and each line of the order.
         let pairs = admission.read_record(ArchiveId::Order(self.order), |hold, order| {
             let Some(rerouting) = order.and_then(|order| order.progress().rerouting.as_ref()) else {
                 return 0;

@@ -32,6 +32,7 @@ impl Inventory {
         let order = self.orders.get(ix).id;
         let content = self.content(&returned);
         let part = OrderPart::Return(id.clone());
+        // `merge_lines` refuses an empty list, but a return of paired units alone is valid.
         let is_all_paired = lines.is_empty() && !paired.is_empty();
         let merged = if is_all_paired { Default::default() } else { merge_lines(lines)? };
         self.check_returnable(ix, &merged)?;
@@ -41,9 +42,9 @@ impl Inventory {
         );
         let arriving = self.arriving_lines(lines, to.as_ref())?;
         let arriving = if is_all_paired { Default::default() } else { merge_lines(&arriving)? };
+        // Only existing rows need checks. A missing row is created below.
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
-        // Only existing rows need checks. A missing row is created below.
         let stocked: Vec<_> = arriving.iter().filter(has_row).copied().collect();
         for (row, qty) in with_paired(self.units_on_rows(&stocked)?, paired) {
             self.check_bookable(row, MovementKind::Received, signed(qty))?;
@@ -55,6 +56,7 @@ impl Inventory {
             self.check_new_hold(step, block)?;
         }
 
+        // Nothing can refuse from here on. Book the goods, block them if requested, and record the return on the order.
         let on_row = |merged: &MergedLine<'_>| {
             let name = RowName { store: &merged.line.store, item: &merged.line.item };
             (self.row_or_create(step, by, name).slot(), merged.qty)
@@ -77,13 +79,9 @@ impl Inventory {
         };
         let lines: Vec<Line> = merged.iter().map(as_line).collect();
         let seq = self.clock.last_seq.next();
-        let now = self.clock.now;
         let record =
             Return { id: id.clone(), lines: lines.clone(), to: to.clone(), block: *block, seq, content };
-        self.change_order(ix, |order| {
-            order.detail.get_or_insert_default().returns.push(record);
-            order.renew_retention(now);
-        });
+        self.change_and_renew_order(ix, |order| order.detail.get_or_insert_default().returns.push(record));
         self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
         Ok(Success::applied(ix))
     }
@@ -104,6 +102,7 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
             returned.clear();
         }
+        // Units that were handed over before payment are a plain sale, so they cannot be returned on the order.
         let has_left = self.orders.get(ix).status != OrderStatus::Placed;
         let mut returnable = Vec::new();
         for line in self.holds.get(self.hold_of(ix)).lines.iter() {
@@ -114,13 +113,12 @@ impl Inventory {
         }
         if self.rules().filed_reports {
             // A return whose hand-over was voided exceeds what has left its row. Deduct the excess from other rows of the same item.
-            let item_of = |row: RowSlot| self.final_id(self.items.text(self.rows.get(row).item));
-            let mut early = Units::default();
+            let mut excess = Units::default();
             for (row, qty) in returned.into_iter().filter_map(|(row, qty)| Some((row?, qty))) {
-                early.add(item_of(row), qty);
+                excess.add(self.final_item_of(row), qty);
             }
             for (row, qty) in &mut returnable {
-                *qty -= early.take(item_of(*row), *qty);
+                *qty -= excess.take(self.final_item_of(*row), *qty);
             }
         }
         returnable
@@ -156,10 +154,9 @@ impl Inventory {
         let recorded: usize =
             self.orders.get(ix).returns().iter().map(|known| known.lines.len().max(1)).sum();
         if (recorded + lines.len().max(1)) as u64 > MAX_RECORDED_LINES {
-            Err(Refusal::OrderHistoryFull)
-        } else {
-            Ok(())
+            return Err(Refusal::OrderHistoryFull);
         }
+        Ok(())
     }
 }
 

@@ -25,6 +25,7 @@ impl Inventory {
             let ordered = line.reserved + line.confirmed;
             let reserved = ordered.saturating_sub(sold.of(&self.row_key(line.row)));
             let grows = reserved > line.reserved;
+            // Leave the line as it is if reserving more would overflow the row's totals, because this function cannot refuse.
             if grows && self.check_blockable(line.row, reserved - line.reserved).is_err() {
                 continue;
             }
@@ -42,6 +43,7 @@ impl Inventory {
             line.confirmed = ordered - reserved;
         }
         let last = self.clock.last_seq;
+        // The hold has changed only if a movement was booked.
         if last > before {
             self.change_hold(hold, |hold| {
                 hold.lines = lines.into_iter().collect();

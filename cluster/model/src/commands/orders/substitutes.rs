@@ -10,32 +10,28 @@ impl Inventory {
     pub(super) fn record_paid_for_lines(&mut self, ix: OrderSlot, effect: &CancelEffect<'_>) {
         let mut substitutions = self.orders.get(ix).tagged.rare.substitutions.clone();
         let (cancelled, refund) = match effect {
-            CancelEffect::Refunded(plan) if !substitutions.is_empty() => {
-                (&plan.refund.lines, Some(&plan.refund))
-            }
-            CancelEffect::Unrefunded(plan) if !substitutions.is_empty() => (&plan.units.lines, None),
-            _ => return,
+            _ if substitutions.is_empty() => return,
+            CancelEffect::Refunded(plan) => (&plan.refund.lines, Some(&plan.refund)),
+            CancelEffect::Unrefunded(plan) => (&plan.units.lines, None),
+            CancelEffect::Unpaid => return,
         };
         let mut lines = cancelled.clone();
         // Go from newest to oldest, because a substitute may itself have been substituted.
         for substitution in substitutions.iter_mut().rev() {
-            lines = lines
-                .into_iter()
-                .flat_map(|line| self.split_substituted(substitution, line))
-                .flatten()
-                .collect();
+            let parts = lines.into_iter().flat_map(|line| self.split_substituted(substitution, line));
+            lines = parts.flatten().collect();
         }
         substitutions.retain(|substitution| substitution.packed > 0);
         let lines = self.current_lines(&lines);
         // If earlier refunds have listed all that was paid for, hold this one. Without lines or an amount it would mean the whole payment.
         if let Some(refund) = refund
-            .filter(|refund| lines.is_empty() && refund.shares.iter().all(|(_, amount)| amount.is_none()))
+            && lines.is_empty()
+            && refund.shares.iter().all(|(_, amount)| amount.is_none())
         {
             self.hold_for_amount(ix, &refund.id);
         }
-        let paid_for = refund
-            .filter(|_| !lines.is_empty() && lines != *cancelled)
-            .map(|refund| (refund.id.clone(), lines));
+        let differs = !lines.is_empty() && lines != *cancelled;
+        let paid_for = refund.filter(|_| differs).map(|refund| (refund.id.clone(), lines));
         self.change_order_tags(ix, |tags| {
             tags.rare.substitutions = substitutions;
             tags.rare.paid_for.extend(paid_for);

@@ -43,11 +43,8 @@ impl Inventory {
         }
         let handed_over = self.handed_over(Some(self.orders.get(ix).id), None);
         let shortages = self.shortages(hold, self.unpaid_units(hold).into_iter(), &handed_over);
-        if self.supply_from_group(step, by, ix, &shortages) {
-            Ok(())
-        } else {
-            self.refuse_shortages(&shortages)
-        }
+        let is_supplied = self.supply_from_group(step, by, ix, &shortages);
+        if is_supplied { Ok(()) } else { self.refuse_shortages(&shortages) }
     }
 
     /// Reserves an expired order's goods again, taking those that its stores lack from its rerouting group. Returns whether it did.
@@ -111,10 +108,8 @@ impl Inventory {
         // Sourcing would not notice a kit's stop-sale, because its components are still on sale.
         let is_stopped = self.stopped_rows(hold).keys().any(|row| wanted.contains_key(row));
         let stores = self.group(&rerouting.group)?.len();
-        if shortages.is_empty()
-            || is_stopped
-            || (shortages.len() * stores) as u64 > self.caps().sourcing_pairs
-        {
+        let is_too_much_work = (shortages.len() * stores) as u64 > self.caps().sourcing_pairs;
+        if shortages.is_empty() || is_stopped || is_too_much_work {
             return None;
         }
         let missing = Vec::from_iter(shortages.iter().map(|short| (short.row, short.wanted - short.covered)));
@@ -124,8 +119,9 @@ impl Inventory {
         let reserved = hold.reserved_lines().collect();
         let after = self.move_short_lines(rerouting, &movable, (&reserved, wanted), &missing, &overdue);
         let is_covered = |short: &Shortage| after.get(&short.row).is_none_or(|&qty| qty <= short.covered);
-        (shortages.iter().all(is_covered) && self.check_hold_limits(after.len(), None).is_ok())
-            .then_some(after)
+        let is_supplied =
+            shortages.iter().all(is_covered) && self.check_hold_limits(after.len(), None).is_ok();
+        is_supplied.then_some(after)
     }
 
     /// Returns the units that overdue holds reserve on the rows to which `missing` lines could move. They count as available.

@@ -2,6 +2,8 @@
 //!
 //! A refund is not sent before its payment is captured. Say that 50 is authorized and a unit is cancelled for 10. If the shop captures 40,
 //! the buyer has kept those 10, so the refund is settled. If it captures 50, the refund is sent.
+//!
+//! A refund is *unpriced* if it lists lines but no amount.
 
 use super::pay::Pay;
 use crate::PaymentOutcome;
@@ -24,11 +26,7 @@ impl Inventory {
         if let Some(amount) = paying.amount {
             self.set_amount(step, by, ix, id, amount);
         }
-        let now = self.clock.now;
-        self.change_order(ix, |order| {
-            order.mark_captured(id, paying.amount);
-            order.renew_retention(now);
-        });
+        self.change_and_renew_order(ix, |order| order.mark_captured(id, paying.amount));
         let order = self.orders.get(ix);
         let Some(payment) = order.payment(id).map(|known| known.payment.clone()) else { return };
         let whole = Owed::Payment(id.clone());
@@ -64,6 +62,7 @@ impl Inventory {
         let (id, Some(amount)) = (paying.payment, paying.amount) else { return };
         self.set_amount(step, by, ix, id, amount);
         let order = self.orders.get(ix);
+        // An authorization that is reported after the capture supplies only a provisional amount, which a later success may correct.
         let is_only_authorized = paying.outcome == PaymentOutcome::Authorized && !order.is_uncaptured(id);
         if order.tagged.rare.authorized_amounts.contains(id) != is_only_authorized {
             self.change_order_tags(ix, |tags| {
@@ -121,9 +120,9 @@ impl Inventory {
         if rest > 0
             && !order.is_cancelled_or_expired()
             && let [oldest, later @ ..] = &unpriced[..]
-            && let Some(Ok(nothing)) = currency.map(|currency| Amount::new(0, currency))
+            && let Some(Ok(zero)) = currency.map(|currency| Amount::new(0, currency))
         {
-            self.shrink_refund(step, by, ix, oldest, nothing);
+            self.shrink_refund(step, by, ix, oldest, zero);
             for refund in later {
                 self.hold_until_priced(step, ix, refund);
             }

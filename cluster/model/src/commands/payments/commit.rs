@@ -29,6 +29,7 @@ impl<'a> Handler<'a> for Commit {
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
         let was_committed = order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
+        // An order whose units are withheld after a revoked payment needs a new commit, so this is no retry for it.
         let is_reached = if order.awaits_fulfillment() { order.is_cleared_to_leave() } else { was_committed };
         retry_if(is_reached, ix, order.status_seq)
     }
@@ -49,6 +50,7 @@ impl<'a> Handler<'a> for Commit {
             return Err(order.conflict());
         }
         state.check_conditions(conditions, hold, None)?;
+        // A withheld order's units are committed already, so it only needs its mark cleared.
         if status == OrderStatus::Expired {
             state.take_expired_goods(step, cx.by, ix, Timing::Decision, refuses_short)?;
         } else if status == OrderStatus::Placed {

@@ -78,6 +78,7 @@ impl<'a> Handler<'a> for Pay<'a> {
             }
             PaymentOutcome::Authorized | PaymentOutcome::Succeeded => {}
         }
+        // Two reports of one payment must agree on its kind and currency. A final payment that became a deposit still counts as final.
         let is_deposit =
             order.progress().deposits.contains(&payment.id) && !rare.former_finals.contains(&payment.id);
         let has_other_currency =
@@ -85,13 +86,17 @@ impl<'a> Handler<'a> for Pay<'a> {
         if is_deposit != self.is_deposit || has_other_currency {
             return Err(exists);
         }
-        match (self.outcome, payment.amount, self.amount) {
-            (PaymentOutcome::Authorized, known, new) => {
-                retry_if(new <= known || (known.is_some() && !has_authorized_amount), ix, *seq)
-            }
-            (_, _, new) if has_authorized_amount => retry_if(!is_uncaptured && new.is_none(), ix, *seq),
-            (_, None, Some(_)) if self.merge => Ok(None),
-            (_, known, new) => retry_or(known == new || (new.is_none() && self.merge), ix, *seq, exists),
+        // A new capture is never a retry. Any other report is one unless it improves the amount.
+        let (known, new) = (payment.amount, self.amount);
+        if self.outcome == PaymentOutcome::Authorized {
+            let has_final_amount = known.is_some() && !has_authorized_amount;
+            retry_if(new <= known || has_final_amount, ix, *seq)
+        } else if has_authorized_amount {
+            retry_if(!is_uncaptured && new.is_none(), ix, *seq)
+        } else if self.merge && known.is_none() && new.is_some() {
+            Ok(None)
+        } else {
+            retry_or(known == new || (new.is_none() && self.merge), ix, *seq, exists)
         }
     }
 
@@ -105,11 +110,13 @@ impl<'a> Handler<'a> for Pay<'a> {
         match self.outcome {
             PaymentOutcome::Revoked => state.revoke_payment(step, cx.by, ix, self.payment),
             PaymentOutcome::Succeeded if is_uncaptured && has_effect => state.capture(step, cx.by, ix, self),
+            // An immediate order has waited for this capture, and only now takes its goods.
             PaymentOutcome::Succeeded if is_uncaptured => {
                 let amount = self.amount.or(known.and_then(|known| known.amount));
                 state.change_order(ix, |order| order.mark_captured(self.payment, self.amount));
                 state.take_payment(step, cx.by, ix, &Pay { amount, ..*self });
             }
+            // The payment is known and does not advance, so `retry` has found that the report has a better amount.
             PaymentOutcome::Succeeded | PaymentOutcome::Authorized if has_effect || is_uncaptured => {
                 state.restate_amount(step, cx.by, ix, self);
             }
@@ -118,6 +125,7 @@ impl<'a> Handler<'a> for Pay<'a> {
                 state.change_order_tags(ix, |tags| tags.rare.uncaptured.push(self.payment.clone()));
                 state.take_payment(step, cx.by, ix, self);
             }
+            // Only failures are limited, because any other payment may involve money. With `merge`, the excess ones are ignored.
             PaymentOutcome::Failed if is_full && !self.merge => {
                 return Err(Refusal::TooManyPayments { limit: state.config.max_order_payments });
             }
@@ -174,8 +182,7 @@ impl Inventory {
             self.mark_paid(step, by, ix, &payment);
             self.void_waiting_authorizations(step, by, ix);
         } else if was_committed {
-            let now = self.clock.now;
-            self.change_order(ix, |order| order.renew_retention(now));
+            self.renew_order(ix);
             self.emit_order_event(step, by, ix, OrderEventKind::PaymentAuthorized, Some(&payment));
         } else {
             self.mark_committed(step, by, ix, Some(&payment));
@@ -214,28 +221,24 @@ impl Inventory {
             !self.orders.get(ix).progress().deposits.contains(paying.payment),
             "a deposit counts once"
         );
-        let (order, now) = (self.orders.get(ix), self.clock.now);
-        let is_accepted = !order.is_cancelled_or_expired();
-        self.change_order(ix, |order| {
-            order.progress_mut().deposits.push(paying.payment.clone());
-            order.renew_retention(now);
-        });
-        if is_accepted {
-            // Remove a default deadline, because a buyer who has paid a deposit will come back at an unknown time.
-            let deadline = NewDeadline::of(self.holds.get(self.hold_of(ix)));
-            if deadline.is_default && deadline.at.is_some() {
-                self.set_deadline(step, by, self.hold_of(ix), NewDeadline { at: None, ..deadline });
-            }
-            let kind = match paying.outcome {
-                PaymentOutcome::Authorized => OrderEventKind::PaymentAuthorized,
-                _ => OrderEventKind::PartlyPaid,
-            };
-            self.record_payment(step, by, ix, paying.in_state(PaymentState::Accepted), kind);
-            if self.rules().payment_accounts && self.orders.get(ix).has_unpriced_cancellation() {
-                self.notify_refund_capped(step, ix);
-            }
-        } else {
-            self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));
+        let is_refunded = self.orders.get(ix).is_cancelled_or_expired();
+        self.change_and_renew_order(ix, |order| order.progress_mut().deposits.push(paying.payment.clone()));
+        if is_refunded {
+            return self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));
+        }
+        // Remove a default deadline, because a buyer who has paid a deposit will come back at an unknown time.
+        let deadline = NewDeadline::of(self.holds.get(self.hold_of(ix)));
+        if deadline.is_default && deadline.at.is_some() {
+            self.set_deadline(step, by, self.hold_of(ix), NewDeadline { at: None, ..deadline });
+        }
+        let kind = match paying.outcome {
+            PaymentOutcome::Authorized => OrderEventKind::PaymentAuthorized,
+            _ => OrderEventKind::PartlyPaid,
+        };
+        self.record_payment(step, by, ix, paying.in_state(PaymentState::Accepted), kind);
+        // An earlier refund without an amount was capped by the payments known then, so it may have been too small.
+        if self.rules().payment_accounts && self.orders.get(ix).has_unpriced_cancellation() {
+            self.notify_refund_capped(step, ix);
         }
     }
 }

@@ -43,7 +43,8 @@ impl Inventory {
     /// the order has grown. Holdfast has no prices, so it cannot tell from the amount.
     fn may_be_for_other_lines(&self, ix: OrderSlot, paying: &Pay<'_>) -> bool {
         let order = self.orders.get(ix);
-        (order.tagged.rare.has_grown && paying.hold.is_none() && paying.checks.expected.is_empty())
+        let names_no_lines = paying.hold.is_none() && paying.checks.expected.is_empty();
+        (order.tagged.rare.has_grown && names_no_lines)
             || paying.hold.is_some_and(|seen| seen != order.hold)
             || self.check_expected_hold(order.id, paying.checks.expected, self.hold_of(ix)).is_err()
     }
@@ -84,6 +85,7 @@ impl Inventory {
         may_move: bool,
     ) -> Result<(), Refusal> {
         let hold = self.hold_of(ix);
+        // Goods that have already left count towards a launch's limits, but those limits cannot refuse them.
         let have_left = timing.is_fact() && !self.orders.get(ix).is_deferred() && !by.within_launches;
         let launches = self.plan_reacquisition(step, hold, None, have_left)?;
         if self.commits_at_payment(ix) {

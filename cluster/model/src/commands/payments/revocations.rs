@@ -6,6 +6,7 @@
 use crate::USUAL_TTL_MS;
 use crate::commands::holds::deadlines::NewDeadline;
 use crate::commands::prelude::*;
+use crate::commands::refunds::sharing::may_be_nonzero;
 use crate::tables::orders::held::RefundHold;
 
 /// The reason on the movements that turn committed units into reserved ones.
@@ -26,19 +27,19 @@ impl Inventory {
         let known = order.payment(id).map(|known| known.payment.clone());
         let state = known.as_ref().map(|known| known.state);
         let mut paid = order.refunds().iter().filter(|refund| refund.payment == *id && !refund.is_due());
-        if (state == Some(PaymentState::Refunded) && !order.is_uncaptured(id))
-            || paid.any(|refund| refund.amount.is_none_or(|amount| amount.minor_units() > 0))
-        {
+        // An uncaptured payment that is `Refunded` was only voided, so no money has left the shop.
+        let was_paid_back = state == Some(PaymentState::Refunded) && !order.is_uncaptured(id);
+        if was_paid_back || paid.any(|refund| may_be_nonzero(refund.amount)) {
             self.notify_of_needless_refund(step, ix);
         }
         let refunds = order.unpaid_refunds(id);
         for owed in refunds.iter().chain([&whole]) {
-            if self.orders.get(ix).is_payable(owed) {
-                self.announce_withdrawn(step, by, ix, owed);
-            }
+            self.withdraw_if_payable(step, by, ix, owed);
         }
-        let (seq, now) = (self.clock.last_seq.next(), self.clock.now);
-        self.change_order(ix, |order| {
+        // Remove the payment from every list that assumes it has brought money, and store it as failed.
+        let failed = Payment { id: id.clone(), state: PaymentState::Failed, amount: None };
+        let seq = self.clock.last_seq.next();
+        self.change_and_renew_order(ix, |order| {
             refunds.iter().for_each(|owed| order.set_hold(owed, Some(RefundHold::Revoked)));
             order.set_hold(&whole, None);
             order.set_key(&whole, None);
@@ -52,14 +53,12 @@ impl Inventory {
             rare.authorized_amounts.retain(|known| known != id);
             rare.refund_causes.retain(|(known, _)| known != id);
             rare.revoked.push(id.clone());
-            order.upsert_payment(Payment { id: id.clone(), state: PaymentState::Failed, amount: None }, seq);
-            order.renew_retention(now);
+            order.upsert_payment(failed.clone(), seq);
         });
         if state == Some(PaymentState::Accepted) {
             self.make_unpaid(step, by, ix);
         }
-        let payment =
-            known.unwrap_or_else(|| Payment { id: id.clone(), state: PaymentState::Failed, amount: None });
+        let payment = known.unwrap_or(failed);
         self.emit_order_event(step, by, ix, OrderEventKind::PaymentRevoked, Some(&payment));
     }
 
@@ -122,6 +121,7 @@ impl Inventory {
         let committed = self.cause_of_hold(ix);
         let reserved = Cause::Hold { hold: hold.id, expires_at: deadline.at, order: hold.order };
         for (row, qty) in Vec::from_iter(hold.reserved_lines()) {
+            // The release may lower the row's pre-ordered units, so the new reservation restores them.
             let preordered = self.extras.get(row).preordered;
             let release = (MovementKind::Released, committed.clone(), HoldKind::Committed);
             self.unreserve(step, by, row, qty, release);

@@ -1,5 +1,6 @@
 //! Records that the buyer's bank has taken a payment back. Nothing is refunded from it, unless the dispute is won.
 
+use super::sharing::may_be_nonzero;
 use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
 use crate::{HoldCause, Refund};
@@ -42,17 +43,12 @@ impl<'a> Handler<'a> for ChargeBack<'a> {
         let ix = cx.order(self.order)?;
         let id = self.payment;
         let order = state.orders.get(ix);
-        let now = state.clock.now;
-        let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
-        let payment = order.payment(id).ok_or_else(unknown)?.payment.clone();
+        let payment = known_payment(order, id)?.clone();
         if payment.state == PaymentState::Failed {
             return Err(Refusal::PaymentExists { payment: payment.id, state: payment.state });
         }
         debug_assert!(!order.progress().charged_back.contains(id), "a payment is charged back once");
-        state.change_order(ix, |order| {
-            order.progress_mut().charged_back.push(id.clone());
-            order.renew_retention(now);
-        });
+        state.change_and_renew_order(ix, |order| order.progress_mut().charged_back.push(id.clone()));
         state.emit_order_event(step, cx.by, ix, OrderEventKind::ChargedBack, Some(&payment));
         state.withdraw_refunds(step, cx.by, ix, id);
         Ok(Success::applied(ix))
@@ -85,6 +81,7 @@ impl Inventory {
         let is_announced = |refund: &&Refund| {
             !order.is_uncaptured(id) && !order.is_suspended(&Owed::Refund(refund.id.clone()))
         };
+        // A refund that awaited its amount might have drawn on other payments too, so a person must check what is still owed.
         let is_unpriced =
             |refund: &Refund| order.refund_hold_of(refund) == Some(RefundHold::Held(HoldCause::AmountNeeded));
         if self.rules().refunds_follow_provider && due.iter().any(is_unpriced) {
@@ -103,8 +100,7 @@ impl Inventory {
             order.tagged.withdrawn.extend(is_due.then(|| Owed::Payment(id.clone())));
             order.tagged.rests_owed.retain(|owed| owed != id);
         });
-        if payment.state == PaymentState::Refunded
-            || paid.iter().any(|refund| refund.amount.is_none_or(|amount| amount.minor_units() > 0))
+        if payment.state == PaymentState::Refunded || paid.iter().any(|refund| may_be_nonzero(refund.amount))
         {
             self.notify_of_double_refund(step, ix);
         }
@@ -125,16 +121,21 @@ impl Inventory {
     }
 }
 
+/// Returns the order's payment `id`, or refuses an unknown one.
+pub(super) fn known_payment<'a>(order: &'a Order, id: &PaymentId) -> Result<&'a Payment, Refusal> {
+    let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
+    order.payment(id).map(|known| &known.payment).ok_or_else(unknown)
+}
+
 /// Returns the `named` payments that are not yet charged back or revoked. Refuses one that is unknown or was not accepted.
 pub fn new_chargebacks(order: &Order, named: &[PaymentId]) -> Result<Vec<PaymentId>, Refusal> {
     let mut new = Vec::new();
     for payment in named {
-        match order.payment(payment).map(|known| known.payment.state) {
-            None => return Err(Refusal::UnknownPayment { order: order.id, payment: payment.clone() }),
+        match known_payment(order, payment)?.state {
             _ if new.contains(payment) || order.progress().charged_back.contains(payment) => {}
             _ if order.is_revoked(payment) => {}
-            Some(PaymentState::Accepted) => new.push(payment.clone()),
-            Some(state) => return Err(Refusal::PaymentExists { payment: payment.clone(), state }),
+            PaymentState::Accepted => new.push(payment.clone()),
+            state => return Err(Refusal::PaymentExists { payment: payment.clone(), state }),
         }
     }
     Ok(new)

@@ -45,22 +45,22 @@ impl<'a> Handler<'a> for DismissRefund<'a> {
         // A later cancellation of the order has deducted this refund from its own, so the buyer may still be owed the amount.
         let earlier = requested_refund(order, owed)
             .filter(|refund| is_due && order.is_cancelled_or_expired() && refund.seq.0 < order.status_seq);
-        let freed = earlier
-            .map(|refund| (refund.payment.clone(), refund.amount, is_given_back(order, &refund.payment)));
+        let freed = earlier.map(|refund| (refund.payment.clone(), refund.amount));
+        let was_given_back = earlier.is_some_and(|refund| is_given_back(order, &refund.payment));
+        // Other refunds may have shrunk to 0 to make room for this one.
         let has_shrunk_others = is_due && !order.tagged.rare.settled.is_empty();
         state.set_hold(ix, owed, Some(RefundHold::Dismissed));
         if state.rules().refunds_explained {
             let reason = Reason::new(REFUND_DISMISSED).ok();
             let by = Attribution { reason: reason.as_ref(), ..cx.by };
-            state.announce_withdrawn(step, by, ix, owed);
+            state.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
         } else {
             state.raise_version(ix);
         }
-        match freed {
-            Some((payment, amount @ Some(_), true)) => state.give_back(step, cx.by, ix, payment, amount),
-            Some(_) => state.notify_of_shortfall(step, ix),
-            None if has_shrunk_others => state.notify_of_shortfall(step, ix),
-            None => {}
+        if was_given_back && let Some((payment, amount @ Some(_))) = freed {
+            state.give_back(step, cx.by, ix, payment, amount);
+        } else if freed.is_some() || has_shrunk_others {
+            state.notify_of_shortfall(step, ix);
         }
         Ok(Success::applied(ix))
     }

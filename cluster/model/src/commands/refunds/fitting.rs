@@ -3,7 +3,8 @@
 //! A provider always rejects a refund that exceeds what is left of its payment. Paid refunds therefore stand, and unpaid ones shrink. For
 //! example, if staff refund 10 of a payment of 50 at the provider, a due refund of 50 shrinks to 40.
 
-use super::sharing::{PaymentShare, share_out, total_in};
+use super::keys::AttemptOutcome;
+use super::sharing::{PaymentShare, may_be_nonzero, share_out, total_in};
 use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
 
@@ -16,14 +17,17 @@ pub(super) fn share_paid(
 ) -> Result<Vec<PaymentShare>, Refusal> {
     let has_money = |payment: &&Payment| match payment.state {
         PaymentState::Accepted | PaymentState::RefundDue => true,
+        // A `Refunded` payment that has refund records was split by `split_due_payment`, and may have money left.
         PaymentState::Refunded => order.refunds().iter().any(|refund| refund.payment == payment.id),
         PaymentState::Failed => false,
     };
     let payments = order.payments.iter().rev().map(|known| &known.payment).filter(has_money);
     let mut payments = Vec::from_iter(payments.filter(|payment| only.is_none_or(|only| *only == payment.id)));
+    // Draw on accepted payments before the others, on final payments before deposits, and otherwise on the newest first.
     payments.sort_by_key(|payment| {
         (payment.state != PaymentState::Accepted, order.progress().deposits.contains(&payment.id))
     });
+    // A sole payment of unknown amount cannot be checked.
     if let [Payment { id, amount: None, .. }] = payments[..] {
         return Ok(vec![(id.clone(), Some(amount))]);
     }
@@ -101,10 +105,10 @@ impl Inventory {
         let was_payable = order.is_payable(&owed);
         // The provider would answer the old key with its old response. A refund that awaits its capture has never been sent.
         if !order.awaits_capture(&owed) {
-            self.renew_refund_key(ix, &owed, Some(amount), false);
+            self.renew_refund_key(ix, &owed, Some(amount), AttemptOutcome::Unknown);
         }
         if was_payable {
-            self.announce_withdrawn(step, by, ix, &owed);
+            self.announce_owed(step, by, ix, &owed, OrderEventKind::RefundWithdrawn);
         }
         let (seq, now) = (self.clock.last_seq.next(), self.clock.now);
         let is_settled = amount.minor_units() == 0;
@@ -144,13 +148,12 @@ impl Inventory {
         let rest = order.amount_of(&owed).map(|amount| amount.less(paid.minor_units()));
         let is_owed = !order.tagged.withdrawn.contains(&owed)
             && order.hold_of(&owed) != Some(RefundHold::Dismissed)
-            && rest.is_none_or(|rest| rest.minor_units() > 0);
-        if order.is_payable(&owed) {
-            self.announce_withdrawn(step, by, ix, &owed);
-        }
+            && may_be_nonzero(rest);
+        self.withdraw_if_payable(step, by, ix, &owed);
         // The attempt to refund the whole payment must have failed: the provider neither exceeds a payment nor voids a refunded one.
         let has_failed = rest.is_some() || self.orders.get(ix).is_uncaptured(payment);
-        self.renew_refund_key(ix, &owed, rest, has_failed);
+        let outcome = if has_failed { AttemptOutcome::Failed } else { AttemptOutcome::Unknown };
+        self.renew_refund_key(ix, &owed, rest, outcome);
         self.change_order(ix, |order| {
             order.payment_mut(payment).into_iter().for_each(|known| known.state = PaymentState::Refunded);
             order.set_hold(&owed, None);

@@ -1,11 +1,14 @@
 //! Holds the refunds that a person must decide: those for goods which have left, and those that need an amount.
 //!
 //! Released clients know no held state, so the feed shows a hold as a withdrawal, and a release as a new due refund.
+//!
+//! A *hold* here is a [`RefundHold`], not a stock hold. A refund is *suspended* while it is held, dismissed, replaced or revoked.
 
+use super::sharing::may_be_nonzero;
 use crate::commands::prelude::*;
 use crate::tables::orders::held::RefundHold;
 use crate::types::orders::held::{REFUND_AWAITS_CAPTURE, REFUND_HELD};
-use crate::{HoldCause, Refund, notice_id};
+use crate::{HoldCause, Refund};
 
 const GOODS_LEFT: RefundHold = RefundHold::Held(HoldCause::GoodsLeft);
 pub const AMOUNT_NEEDED: RefundHold = RefundHold::Held(HoldCause::AmountNeeded);
@@ -30,14 +33,14 @@ impl Inventory {
     fn refunds_for_left_goods(&self, ix: OrderSlot) -> Vec<Owed> {
         let order = self.orders.get(ix);
         let rows = self.uncovered_hand_overs(self.rules().held_refunds.then_some(order.id), None);
-        let left: BTreeSet<&ItemId> =
-            set_of(rows.map(|(row, _)| self.final_id(self.items.text(self.rows.get(row).item))));
+        let left: BTreeSet<&ItemId> = set_of(rows.map(|(row, _)| self.final_item_of(row)));
         #[cfg(feature = "planted-bugs")]
         let left =
             if crate::planted::is(crate::planted::Bug::RefundNotHeld) { BTreeSet::new() } else { left };
         if left.is_empty() {
             return Vec::new();
         }
+        // A known substitute stands for the item that was paid for.
         let substitutes = order.tagged.rare.late_substitutes.iter();
         let substitutes = substitutes.filter(|(packed, _)| left.contains(self.final_id(packed)));
         let left = set_of(substitutes.map(|(_, paid)| self.final_id(paid)).chain(left.iter().copied()));
@@ -51,13 +54,9 @@ impl Inventory {
         let cancellations = order.refunds().iter().filter(is_for_left_goods);
         let edits =
             order.progress().edits.iter().filter(|edit| has_left(&edit.removed)).map(|edit| edit.content);
-        let rests = order
-            .payments
-            .iter()
-            .filter(|_| order.is_cancelled_or_expired())
-            .map(|known| content_hash(&known.payment.id));
+        let ended_payments = order.payments.iter().filter(|_| order.is_cancelled_or_expired());
+        let rests = ended_payments.map(|known| content_hash(&known.payment.id));
         let requests = set_of(cancellations.map(|refund| refund.content).chain(edits).chain(rests));
-        let may_be_nonzero = |amount: Option<Amount>| amount.is_none_or(|amount| amount.minor_units() > 0);
         let refunds = order.refunds().iter().filter(|refund| requests.contains(&refund.content));
         let refunds = refunds.filter(|refund| may_be_nonzero(refund.amount));
         // A second payment of a paid order is owed whatever has happened to the goods.
@@ -80,6 +79,7 @@ impl Inventory {
         let to_free = holds.filter(|(owed, hold)| *hold == GOODS_LEFT && !concerned.contains(owed));
         let to_free = Vec::from_iter(to_free.map(|(owed, _)| owed.clone()));
         let withdrawn = order.tagged.withdrawn.clone();
+        // A refund that a chargeback has withdrawn changes its hold without an event, because it stays withdrawn either way.
         for owed in to_hold {
             self.set_hold(ix, owed, Some(GOODS_LEFT));
             if !withdrawn.contains(owed) {
@@ -101,7 +101,7 @@ impl Inventory {
         if concerned.iter().any(|owed| !order.is_unpaid(owed) && order.hold_of(owed).is_none()) {
             self.notify_of_paid_hold(step, ix);
         } else if concerned.is_empty() {
-            step.notices.push(Notice::Close(notice_id(PAID_NOTICE, &order.id.to_string())));
+            self.close_order_notice(step, ix, PAID_NOTICE);
         }
     }
 
@@ -135,6 +135,7 @@ impl Inventory {
         if self.orders.get(ix).is_payable(&owed) {
             return false;
         }
+        // The feed must still learn of the cancelled lines. This event names no payment, so nobody pays it.
         if !refund.lines.is_empty() {
             let detail =
                 OrderEventDetail { part: OrderPart::Refund(refund.id.clone()), lines: refund.lines.clone() };
@@ -193,11 +194,7 @@ impl Inventory {
 
     /// Sets or clears the hold on a refund, and restarts the retention window if the order has ended. It emits no event.
     pub(super) fn set_hold(&mut self, ix: OrderSlot, owed: &Owed, hold: Option<RefundHold>) {
-        let now = self.clock.now;
-        self.change_order(ix, |order| {
-            order.set_hold(owed, hold);
-            order.renew_retention(now);
-        });
+        self.change_and_renew_order(ix, |order| order.set_hold(owed, hold));
     }
 
     /// Emits `RefundWithdrawn` for a refund that must not be paid yet. The reason says whether it is held or awaits its capture.
@@ -207,7 +204,7 @@ impl Inventory {
         let reason =
             Reason::new(if order.is_suspended(owed) { REFUND_HELD } else { REFUND_AWAITS_CAPTURE }).ok();
         let by = Attribution { reason: reason.as_ref(), ..Attribution::default() };
-        self.announce_withdrawn(step, by, ix, owed);
+        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
     }
 
     /// Emits the event that tells feed consumers to pay a refund. If its payment is not captured yet, only raises the order's version.
@@ -226,14 +223,17 @@ impl Inventory {
         self.announce_owed(step, by, ix, owed, kind);
     }
 
-    pub(crate) fn announce_withdrawn(
+    /// Emits `RefundWithdrawn` if the feed shows `owed` as due.
+    pub(crate) fn withdraw_if_payable(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: OrderSlot,
         owed: &Owed,
     ) {
-        self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+        if self.orders.get(ix).is_payable(owed) {
+            self.announce_owed(step, by, ix, owed, OrderEventKind::RefundWithdrawn);
+        }
     }
 
     /// Emits an order event of `kind` about `owed`, with the details of that whole payment or that refund.

@@ -12,6 +12,14 @@ use crate::tables::orders::attempts::RefundAttempt;
 use crate::wire::key::payment_refund_id;
 use crate::{RefundKey, codec};
 
+/// What is known about an *attempt*: one request to the provider to pay a refund, under one key.
+#[derive(PartialEq, Eq)]
+pub(super) enum AttemptOutcome {
+    Failed,
+    /// The provider may still pay it.
+    Unknown,
+}
+
 /// Whether `id` can be sent unchanged as any provider's idempotency key: it is short enough, and needs no escaping in a header.
 fn is_portable(id: &str) -> bool {
     id.len() <= RefundKey::MAX_CHARS
@@ -38,6 +46,7 @@ impl Inventory {
         let id = payment_refund_id(payment);
         let order_hash = xxh3_64(self.orders.get(ix).id.uuid().as_bytes());
         let is_usable = is_portable(payment.as_str()) || !self.rules().refunds_follow_provider;
+        // A claim is stored like an event id, with the hash of its order as the fingerprint.
         match self.known_event(step, id) {
             None if is_usable => self.remember_event(id, order_hash, StoredOutcome::default()),
             Some(claim) if is_usable && claim.fingerprint == order_hash => {}
@@ -59,17 +68,17 @@ impl Inventory {
         });
     }
 
-    /// Ends a refund's current attempt, and derives the provider key for its next one, which is for `amount`. `has_ended` tells whether the
-    /// outcome of the old attempt is known. If not, the provider may still pay it.
+    /// Ends a refund's current attempt, and derives the provider key for its next one, which is for `amount`.
     pub(super) fn renew_refund_key(
         &mut self,
         ix: OrderSlot,
         owed: &Owed,
         amount: Option<Amount>,
-        has_ended: bool,
+        outcome: AttemptOutcome,
     ) {
         let order = self.orders.get(ix);
-        let last = RefundAttempt { has_ended, ..order.current_attempt(owed) };
+        let last =
+            RefundAttempt { has_ended: outcome == AttemptOutcome::Failed, ..order.current_attempt(owed) };
         let hash = self.key_hash(&(order.key_of(&last), amount));
         self.change_order(ix, |order| {
             order.keep_attempt(last);

@@ -1,5 +1,8 @@
 //! Records that the provider has failed to pay a refund, which is therefore due again.
+//!
+//! An *attempt* is one request to the provider to pay a refund. Each attempt has its own key.
 
+use super::keys::AttemptOutcome;
 use super::mark_paid::sent_refund_payment;
 use super::records::MAX_REFUNDS;
 use crate::commands::prelude::*;
@@ -30,9 +33,11 @@ impl<'a> Handler<'a> for MarkRefundFailed<'a> {
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
         let owed = &self.owed;
+        // `apply` refuses an unknown refund.
         if order.payment_of(owed).is_none() {
             return Ok(None);
         }
+        // There is nothing to record if the payment was revoked, the failure is known, or the refund need not be sent any more.
         let is_reached = matches!(owed, Owed::Payment(id) if order.is_revoked(id))
             || order.failed_attempt(owed, self.key)?.map_or(order.is_superseded(owed), |old| old.has_ended);
         retry_if(is_reached, ix, 0)
@@ -64,10 +69,10 @@ impl Inventory {
         ix: OrderSlot,
         owed: &Owed,
     ) {
-        let (order, now) = (self.orders.get(ix), self.clock.now);
+        let order = self.orders.get(ix);
         let Some(payment) = order.payment_of(owed).map(|payment| payment.id.clone()) else { return };
-        self.renew_refund_key(ix, owed, order.amount_of(owed), true);
-        self.change_order(ix, |order| {
+        self.renew_refund_key(ix, owed, order.amount_of(owed), AttemptOutcome::Failed);
+        self.change_and_renew_order(ix, |order| {
             match owed {
                 Owed::Payment(id) => {
                     order.payment_mut(id).into_iter().for_each(|known| known.state = PaymentState::RefundDue);
@@ -81,7 +86,6 @@ impl Inventory {
             {
                 order.tagged.withdrawn.push(owed.clone());
             }
-            order.renew_retention(now);
         });
         self.announce_owed(step, by, ix, owed, OrderEventKind::RefundFailed);
         if self.orders.get(ix).is_payable(owed) && !self.hold_if_goods_left(step, ix, owed) {

@@ -1,7 +1,10 @@
 //! Records that the provider has paid a refund.
+//!
+//! An *attempt* is one request to the provider to pay a refund. A refund that shrinks or fails starts a new attempt, under a new key.
 
 use super::records::unused_refund_id;
 use super::request::RefundRequest;
+use super::sharing::exceeds;
 use crate::Refund;
 use crate::commands::prelude::*;
 use crate::tables::orders::attempts::RefundAttempt;
@@ -77,6 +80,7 @@ impl Inventory {
         let owed = Owed::Refund(id.clone());
         let payment = sent_refund_payment(order, &owed)?;
         let known = order.refund(id).ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
+        // Find out whether the provider has paid an earlier attempt instead of the current one.
         let matches_paid =
             |attempt: &&RefundAttempt| !attempt.has_ended && paid.is_some() && attempt.amount == paid;
         let earlier = order
@@ -90,6 +94,7 @@ impl Inventory {
         }
         let amount = expected.or(paid);
         if is_paid_twice {
+            // Only a key proves a second payout. An equal amount alone may be a wrong report.
             let (attempt, amount) = earlier.filter(|_| key.is_some()).zip(amount).ok_or_else(exists)?;
             return self.record_second_payout(step, by, ix, attempt, &payment.id.clone(), amount);
         }
@@ -98,23 +103,24 @@ impl Inventory {
         } else {
             order.account(payment).rest
         };
-        if let Some((amount, remaining)) = amount.zip(cap).filter(|_| amount != known.amount)
-            && (amount.currency() != remaining.currency() || amount.minor_units() > remaining.minor_units())
+        // The refund's own amount was checked when it was recorded, so only a new one must fit.
+        if let Some(remaining) = cap
+            && amount != known.amount
+            && exceeds(amount, cap)
         {
             return Err(Refusal::RefundExceedsPayment { remaining });
         }
         let was_due = known.is_due();
-        let now = self.clock.now;
         let refunded_seq = known.refunded_seq.or(Some(self.clock.last_seq.next()));
         let refund = Refund { amount, refunded_seq, ..known.clone() };
-        self.change_order(ix, |order| {
+        self.change_and_renew_order(ix, |order| {
             if let Some(attempt) = earlier {
+                // The paid attempt becomes the current one again.
                 order.keep_attempt(order.current_attempt(&owed));
                 order.set_key(&owed, attempt.hash);
                 order.tagged.rare.settled.retain(|known| known != id);
             }
             order.refund_mut(id).into_iter().for_each(|known| *known = refund.clone());
-            order.renew_retention(now);
         });
         let payment = refund.payment.clone();
         if was_due {
@@ -122,6 +128,7 @@ impl Inventory {
         } else {
             self.raise_version(ix);
         }
+        // The payout may contradict a hold, leave too little for other refunds, or make the rest of its payment known.
         self.reconcile_payout(step, ix, &owed);
         self.fit_refunds(step, by, ix, &payment);
         self.refund_rests(step, by, ix);

@@ -29,11 +29,14 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let order = state.orders.get(ix);
         let id = self.payment;
         let Some(known) = order.payment(id) else { return Ok(None) };
-        let is_reached = order.is_revoked(id)
-            || order
-                .earlier_attempt_with_key(&Owed::Payment(id.clone()), self.key)?
-                .is_some_and(|old| old.has_ended)
-            || (known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none());
+        if order.is_revoked(id) {
+            return retry_if(true, ix, known.seq);
+        }
+        let earlier = order.earlier_attempt_with_key(&Owed::Payment(id.clone()), self.key)?;
+        // A split payment is stored as `Refunded` although the refund of its rest is unpaid.
+        let is_refunded =
+            || known.payment.state == PaymentState::Refunded && order.split_payment(id).is_none();
+        let is_reached = earlier.is_some_and(|attempt| attempt.has_ended) || is_refunded();
         retry_if(is_reached, ix, known.seq)
     }
 
@@ -42,6 +45,7 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
         let ix = cx.order(self.order)?;
         let (order, owed) = (state.orders.get(ix), Owed::Payment(id.clone()));
         let payment = sent_refund_payment(order, &owed)?;
+        // Refuse a key that this refund has never had.
         order.earlier_attempt_with_key(&owed, key)?;
         // The payment was split while this payout was in flight, so the payout settles the refund of its rest.
         if let Some((attempt, rest)) = order.split_payment(id) {
@@ -50,10 +54,9 @@ impl<'a> Handler<'a> for MarkPaymentRefunded<'a> {
             return Ok(success);
         }
         let refunded = Payment { state: PaymentState::Refunded, ..payment.clone() };
-        let now = state.clock.now;
         state.record_payment(step, cx.by, ix, refunded, OrderEventKind::Refunded);
         state.reconcile_payout(step, ix, &owed);
-        state.change_order(ix, |order| order.renew_retention(now));
+        state.renew_order(ix);
         Ok(Success::applied(ix))
     }
 }

@@ -1,6 +1,8 @@
 //! Records new refunds and raises notices about them. `sharing` decides their amounts, and `keys` gives them their provider keys.
+//!
+//! A payment's *rest* is its amount less its priced refunds. An *unpriced* refund lists lines but no amount.
 
-use super::sharing::{Extent, PaymentShare};
+use super::sharing::{Extent, PaymentShare, exceeds};
 use crate::commands::booking::notices::notice_cause;
 use crate::commands::prelude::*;
 use crate::{Refund, notice_id};
@@ -33,23 +35,27 @@ pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
 /// The invariant for a new refund: its payment has enough left and, unless the refund is already paid, is refundable or was split.
 fn is_funded(order: &Order, refund: &Refund) -> bool {
     let Some(payment) = order.payment(&refund.payment).map(|known| &known.payment) else { return false };
-    if refund.is_due()
-        && payment.state != PaymentState::Refunded
-        && order.refundable().all(|other| other != payment)
-    {
-        return false;
-    }
-    let amounts = refund.amount.zip(if refund.is_due() {
-        order.account(payment).rest
-    } else {
-        order.unrefunded(payment)
-    });
-    amounts.is_none_or(|(amount, rest)| {
-        amount.currency() == rest.currency() && amount.minor_units() <= rest.minor_units()
-    })
+    let is_refundable =
+        payment.state == PaymentState::Refunded || order.refundable().any(|other| other == payment);
+    let rest = if refund.is_due() { order.account(payment).rest } else { order.unrefunded(payment) };
+    (is_refundable || !refund.is_due()) && !exceeds(refund.amount, rest)
 }
 
 impl Inventory {
+    /// Changes an order and, if it has ended, restarts its retention window, so that a late change keeps it in memory.
+    pub(crate) fn change_and_renew_order(&mut self, ix: OrderSlot, change: impl FnOnce(&mut Order)) {
+        let now = self.clock.now;
+        self.change_order(ix, |order| {
+            change(order);
+            order.renew_retention(now);
+        });
+    }
+
+    /// Restarts the retention window of an order that has ended.
+    pub(crate) fn renew_order(&mut self, ix: OrderSlot) {
+        self.change_and_renew_order(ix, |_| {});
+    }
+
     /// Records the unpaid refunds of one request. Each is announced as due, unless it must be held.
     pub(crate) fn record_refunds(
         &mut self,
@@ -101,8 +107,7 @@ impl Inventory {
             self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
             if is_paid {
                 // No event may show it as due, or a reader of the feed would pay it again.
-                let now = self.clock.now;
-                self.change_order(ix, |order| order.renew_retention(now));
+                self.renew_order(ix);
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
             } else if !self.hold_new_refund(step, by, ix, &refund) {
                 self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
@@ -137,7 +142,7 @@ impl Inventory {
                     self.change_order(ix, |order| order.tagged.rests_owed = rests_owed);
                     self.refund_rests(step, by, ix);
                 }
-                step.notices.push(Notice::Close(notice_id(CAP_NOTICE, &self.orders.get(ix).id.to_string())));
+                self.close_order_notice(step, ix, CAP_NOTICE);
             }
         }
     }
@@ -155,14 +160,14 @@ impl Inventory {
             if order.standing_refunds().any(|known| known.payment == payment && leaves_rest_unknown(known)) {
                 continue;
             }
+            // An empty account gets no refund. The refund has no amount if the rest is still unknown.
             let account = order.accounts().into_iter().find(|own| *own.payment == payment && !own.is_empty());
             let rest = account.map(|account| account.rest.filter(|_| !account.has_unpriced));
-            let shares = Vec::from_iter(rest.map(|rest| (payment.clone(), rest)));
             let first = order.refunds().len();
-            let content = content_hash(&payment);
-            let id = unused_refund_id(order, content);
             self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
-            self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+            if let Some(rest) = rest {
+                self.give_back(step, by, ix, payment, rest);
+            }
             self.assign_rest_keys(ix, first);
         }
     }
@@ -191,6 +196,10 @@ impl Inventory {
         let money = Payment { id: payment, state: PaymentState::Accepted, amount };
         let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
         self.emit_part_event(step, by, ix, kind, detail, Some(&money));
+    }
+
+    pub(super) fn close_order_notice(&self, step: &mut Step, ix: OrderSlot, code: &'static str) {
+        step.notices.push(Notice::Close(notice_id(code, &self.orders.get(ix).id.to_string())));
     }
 
     /// Raises an operator notice about order `ix`, filed under its first store. `code` goes into the JSON body unescaped.

@@ -42,30 +42,49 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
         let ix = cx.order(self.order)?;
         let known = state.orders.get(ix);
         check_undecided(known, owed)?;
-        let hold = after_release(known, owed, amount);
-        let RefundHold::Replaced(Some(amount)) = hold else {
-            // Release the refund as it is. If it was dismissed, check first that other refunds have not used its money.
-            if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (known.hold_of(owed), owed)
-                && let Some(Refund { amount: Some(amount), payment, .. }) = known.refund(id)
-            {
-                share_amount(known, *amount, Some(payment))?;
-            }
-            let is_unpriced = known.hold_of(owed) == Some(AMOUNT_NEEDED);
-            let may_fall_short = is_unpriced && known.accounts().len() > 1;
-            state.set_hold(ix, owed, Some(hold));
-            state.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
-            state.announce_due(step, cx.by, ix, owed);
-            if may_fall_short {
-                state.notify_refund_capped(step, ix);
-            }
-            return Ok(Success::applied(ix));
-        };
+        match after_release(known, owed, amount) {
+            RefundHold::Replaced(Some(amount)) => state.replace_held_refund(step, cx.by, ix, owed, amount),
+            _ => state.make_due(step, cx.by, ix, owed),
+        }
+    }
+}
+
+impl Inventory {
+    /// Makes a held or dismissed refund due with the amount that it has, if any.
+    fn make_due(&mut self, step: &mut Step, by: Attribution<'_>, ix: OrderSlot, owed: &Owed) -> Decision {
+        let order = self.orders.get(ix);
+        // A dismissed refund does not count against its payment, so other refunds may have used its money.
+        if let (Some(RefundHold::Dismissed), Owed::Refund(id)) = (order.hold_of(owed), owed)
+            && let Some(Refund { amount: Some(amount), payment, .. }) = order.refund(id)
+        {
+            share_amount(order, *amount, Some(payment))?;
+        }
+        let is_unpriced = order.hold_of(owed) == Some(AMOUNT_NEEDED);
+        let may_fall_short = is_unpriced && order.accounts().len() > 1;
+        self.set_hold(ix, owed, Some(RefundHold::Released));
+        self.change_order_tags(ix, |tags| tags.was_unpriced |= is_unpriced);
+        self.announce_due(step, by, ix, owed);
+        if may_fall_short {
+            self.notify_refund_capped(step, ix);
+        }
+        Ok(Success::applied(ix))
+    }
+
+    /// Replaces a held or dismissed refund with new refunds that add up to `amount`.
+    fn replace_held_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: OrderSlot,
+        owed: &Owed,
+        amount: Amount,
+    ) -> Decision {
         if amount.minor_units() == 0 {
             return Err(Refusal::QuantityOutOfRange { row: None });
         }
-        // Replace the refund. Work on a copy of the order, because `share_amount` may still refuse.
-        let mut order = known.clone();
-        order.set_hold(owed, Some(hold));
+        // Work on a copy of the order, because `share_amount` may still refuse.
+        let mut order = self.orders.get(ix).clone();
+        order.set_hold(owed, Some(RefundHold::Replaced(Some(amount))));
         let only = if let Owed::Payment(payment) = owed { Some(payment) } else { None };
         if let Some(payment) = only {
             // Only a deposit can be refunded in part. Marking any other payment as accepted would mean that it has bought the order.
@@ -79,8 +98,8 @@ impl<'a> Handler<'a> for ReleaseRefund<'a> {
         let shares = share_amount(&order, amount, only)?;
         let content = release_hash(owed, amount);
         let id = unused_refund_id(&order, content);
-        state.change_order(ix, |known| *known = order);
-        state.record_refunds(step, cx.by, ix, NewRefund { id, content, lines: Vec::new(), shares });
+        self.change_order(ix, |known| *known = order);
+        self.record_refunds(step, by, ix, NewRefund { id, content, lines: Vec::new(), shares });
         Ok(Success::applied(ix))
     }
 }

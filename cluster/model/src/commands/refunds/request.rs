@@ -1,5 +1,6 @@
 //! Makes a refund due, whatever the state of its order. No goods move.
 
+use super::charge_back::known_payment;
 use super::fitting::share_paid;
 use super::records::{MAX_REFUNDS, NewRefund};
 use super::sharing::share_amount;
@@ -70,13 +71,14 @@ impl Inventory {
         if amount.minor_units() == 0 {
             return Err(Refusal::QuantityOutOfRange { row: None });
         }
-        if let Some(payment) = payment.filter(|payment| order.payment(payment).is_none()) {
-            return Err(Refusal::UnknownPayment { order: order.id, payment: payment.clone() });
+        if let Some(payment) = payment {
+            known_payment(order, payment)?;
         }
         if order.refunds().len() >= MAX_REFUNDS {
             return Err(Refusal::OrderHistoryFull);
         }
         let shares = match share_amount(order, amount, payment) {
+            // The money has already left, so it takes precedence over unpaid refunds, which shrink below.
             Err(_) if is_paid && self.rules().refunds_follow_provider => share_paid(order, amount, payment)?,
             shares => shares?,
         };

@@ -1,8 +1,7 @@
 //! Records that a dispute was won, so that the payment is back. The refunds that its chargeback withdrew are due again.
 
-use super::charge_back::DOUBLE_REFUND_NOTICE;
+use super::charge_back::{DOUBLE_REFUND_NOTICE, known_payment};
 use crate::commands::prelude::*;
-use crate::notice_id;
 
 pub struct ReverseChargeback<'a> {
     pub order: OrderId,
@@ -38,10 +37,9 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
         let ix = cx.order(self.order)?;
         let id = self.payment;
         let order = state.orders.get(ix);
-        let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
-        let payment_state = order.payment(id).ok_or_else(unknown)?.payment.state;
+        let payment = known_payment(order, id)?;
         if !order.progress().charged_back.contains(id) {
-            return Err(Refusal::PaymentExists { payment: id.clone(), state: payment_state });
+            return Err(Refusal::PaymentExists { payment: id.clone(), state: payment.state });
         }
         let is_of_payment = |owed: &Owed| match owed {
             Owed::Payment(payment) => payment == id,
@@ -53,16 +51,12 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
         let has_cancelled = order.progress().cancellations.iter().any(|known| known.was_paid)
             || order.refunds().iter().any(|known| !known.lines.is_empty() && known.payment != *id)
             || order.is_cancelled_or_expired();
-        let has_money = order.payment(id).is_some_and(|known| {
-            payment_state == PaymentState::Accepted && !order.account(&known.payment).is_empty()
-        });
-        let now = state.clock.now;
-        state.change_order(ix, |order| {
+        let has_money = payment.state == PaymentState::Accepted && !order.account(payment).is_empty();
+        state.change_and_renew_order(ix, |order| {
             order.progress_mut().charged_back.retain(|payment| payment != id);
             order.tagged.rare.disputes_won.retain(|payment| payment != id);
             order.tagged.rare.disputes_won.push(id.clone());
             order.tagged.withdrawn = withdrawn;
-            order.renew_retention(now);
         });
         state.raise_version(ix);
         for owed in &restored {
@@ -71,8 +65,7 @@ impl<'a> Handler<'a> for ReverseChargeback<'a> {
             }
         }
         if state.orders.get(ix).progress().charged_back.is_empty() {
-            step.notices
-                .push(Notice::Close(notice_id(DOUBLE_REFUND_NOTICE, &state.orders.get(ix).id.to_string())));
+            state.close_order_notice(step, ix, DOUBLE_REFUND_NOTICE);
         }
         if has_cancelled && has_money {
             let text = "has its payment back, and cancelled units that this payment has not refunded. Request a refund if one is owed";

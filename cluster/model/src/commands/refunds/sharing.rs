@@ -1,7 +1,8 @@
 //! Decides which payments a refund draws on, so that no payment is refunded by more than its amount.
 //!
 //! Holdfast has no prices. A refund without an amount is therefore priced by its recipient, up to the rest of its payment, and no
-//! amount can be promised from that payment until the recipient has said what it paid.
+//! amount can be promised from that payment until the recipient has said what it paid. A payment's *rest* is its amount less its priced
+//! refunds, and its [`Account`] holds that rest.
 
 use crate::commands::prelude::*;
 use crate::tables::orders::accounts::Account;
@@ -16,14 +17,6 @@ pub struct RefundPlan {
     /// There is at least one.
     pub shares: Vec<PaymentShare>,
     pub extent: Extent,
-}
-
-impl RefundPlan {
-    /// Changes a plan with a single unpriced refund of lines so that it is held until a person states the amount. Others are unchanged.
-    pub fn held_if_unpriced(self) -> Self {
-        let is_unpriced = matches!((&self.extent, &self.shares[..]), (Extent::Lines { .. }, [(_, None)]));
-        if is_unpriced { Self { extent: Extent::Held, ..self } } else { self }
-    }
 }
 
 /// How much of the order's money a cancellation gives back.
@@ -62,6 +55,7 @@ pub fn share_amount(
     }
     share_out(amount, &rests(accounts.iter().filter(|account| !account.has_unpriced))).ok_or_else(|| {
         let remaining = total_in(&rests(&accounts), amount.currency());
+        // If the rests would cover the amount, the obstacle is an unpriced refund on one of them.
         if amount.minor_units() <= remaining.minor_units() {
             Refusal::RefundsMixed { remaining, needs_amount: false }
         } else {
@@ -78,20 +72,25 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Refu
     let (empty, funded): (Vec<_>, Vec<_>) = order.accounts().into_iter().partition(Account::is_empty);
     let lines = Extent::Lines { may_fall_short: funded.len() > 1 };
     let unpriced = |account: &Account<'_>| vec![(account.payment.clone(), None)];
+    // All payments are used up, so the refund is the empty rest of the first.
     let Some(first) = funded.first() else {
         return RefundPlan { shares: rests(empty.first()), extent: lines };
     };
+    // If any amount is unknown, the payments cannot be compared or added up.
     let Some(rest) = first.rest.filter(|_| funded.iter().all(|account| account.rest.is_some())) else {
         return RefundPlan { shares: unpriced(first), extent: lines };
     };
     let is_shared = order.accepted().nth(1).is_some();
 
+    // An unpriced refund draws on one payment, so choose the largest rest. Among equals, the first account wins.
     let comparable = |account: &&Account<'_>| account.rest.filter(|own| own.currency() == rest.currency());
     let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
+    // The lines may cost more than any one payment brought, so a person must state the amount.
     if !takes_all && is_shared && !order.has_unpriced_cancellation() {
         let remaining = total_in(&rests(&funded), rest.currency());
         return RefundPlan { shares: unpriced(largest), extent: Extent::NeedsAmount { remaining } };
     }
+    // The rests include the price of units that the buyer gets or that the shop keeps the money for, so only the lines are refunded.
     if !takes_all || !is_unfulfilled || keeps_money(order) {
         return RefundPlan { shares: unpriced(largest), extent: lines };
     }
@@ -132,9 +131,22 @@ pub(super) fn keeps_money(order: &Order) -> bool {
     };
     let is_for_units =
         |owed: &Owed| order.is_cancelled_or_expired() || requested_refund(order, owed).is_none();
-    progress.cancellations.iter().any(|known| known.was_paid)
-        || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed))
-        || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
+    let is_waived = progress.cancellations.iter().any(|known| known.was_paid);
+    let is_dismissed =
+        || rare.holds.iter().any(|(owed, hold)| *hold == RefundHold::Dismissed && is_for_units(owed));
+    // A refund of 0 counts only if all refunds are 0, or if the order also has an unpriced cancellation.
+    let is_zero = || refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation());
+    is_waived || is_dismissed() || is_zero()
+}
+
+/// Whether an amount is unknown or above 0.
+pub fn may_be_nonzero(amount: Option<Amount>) -> bool {
+    amount.is_none_or(|amount| amount.minor_units() > 0)
+}
+
+/// Whether `amount` is more than `cap`, or in another currency. If either is unknown, it is not.
+pub fn exceeds(amount: Option<Amount>, cap: Option<Amount>) -> bool {
+    amount.zip(cap).is_some_and(|(amount, cap)| amount.currency() != cap.currency() || amount > cap)
 }
 
 fn rests<'a>(accounts: impl IntoIterator<Item = &'a Account<'a>>) -> Vec<PaymentShare> {

@@ -1,5 +1,8 @@
 //! Makes a whole payment due for a refund, because it has bought nothing or its order has ended unpaid.
+//!
+//! A *deposit* is a partial payment. Its *rest* is its amount less its priced refunds.
 
+use super::sharing::may_be_nonzero;
 use crate::RefundCause;
 use crate::commands::prelude::*;
 use crate::tables::orders::accounts::Account;
@@ -16,9 +19,9 @@ impl Inventory {
     ) {
         let seq = self.clock.last_seq.next();
         self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
-        if kind != OrderEventKind::RefundDue
-            || !self.hold_if_goods_left(step, ix, &Owed::Payment(payment.id.clone()))
-        {
+        let is_held = kind == OrderEventKind::RefundDue
+            && self.hold_if_goods_left(step, ix, &Owed::Payment(payment.id.clone()));
+        if !is_held {
             self.emit_order_event(step, by, ix, kind, Some(&payment));
         }
     }
@@ -65,7 +68,7 @@ impl Inventory {
                 self.change_order(ix, |order| order.tagged.rests_owed.push(deposit.id));
             }
             self.refund_rests(step, by, ix);
-        } else if rest.is_none_or(|rest| rest.minor_units() > 0) {
+        } else if may_be_nonzero(rest) {
             self.give_back(step, by, ix, deposit.id, rest);
         }
     }

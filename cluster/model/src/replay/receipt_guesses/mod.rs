@@ -27,6 +27,7 @@ use crate::types::stores::letter::RECEIPT_REMOVED_BY_IMPORT;
 use crate::{Inventory, MovementKind, Record};
 
 impl Inventory {
+    /// Reviews each row that a command has changed. The sort is stable, so a row's `changes` stay in order.
     pub(crate) fn guess_at_receipts(&mut self, step: &mut Step, mut changes: Vec<(RowSlot, ArrivalChange)>) {
         changes.sort_by_key(|(row, _)| *row);
         for of_row in changes.chunk_by(|one, next| one.0 == next.0) {
@@ -38,6 +39,7 @@ impl Inventory {
     fn review_arrivals_of(&mut self, step: &mut Step, row: RowSlot, changes: &[(RowSlot, ArrivalChange)]) {
         let before = self.recent.arrivals().get(row).cloned().unwrap_or_default();
         let mut arrivals = before.clone();
+        // Apply the changes. `is_counted` means that one of them settles the doubt, and `restated` is the latest import or withdrawn count.
         let mut is_counted = false;
         let mut restated = None;
         for (_, change) in changes {
@@ -54,14 +56,14 @@ impl Inventory {
                     self.follow_movement(row, &mut arrivals, movement, *reporter);
                 }
                 ArrivalChange::Gain { record } => {
-                    // An import adjusts too many rows to remember.
                     let movement = step.records.get(*record).and_then(Record::movement);
                     debug_assert!(
                         movement.is_some_and(|it| it.kind == MovementKind::Adjusted && it.qty > 0),
                         "a gain is an adjustment that adds units"
                     );
-                    if let Some(movement) =
-                        movement.filter(|it| it.tagged().is_none_or(|it| it.run.is_none()))
+                    // Skip the movements of a run, because an import adjusts too many rows to remember.
+                    if let Some(movement) = movement
+                        && movement.tagged().is_none_or(|tags| tags.run.is_none())
                     {
                         let gain = self.variance_of(row, &arrivals, movement, occurred_at_ms(movement));
                         arrivals.insert_gain(gain);
@@ -75,6 +77,7 @@ impl Inventory {
                 }
             }
         }
+        // A row without arrivals needs no review, unless a count may close an older notice of it.
         if before.is_empty() && arrivals.is_empty() && !(is_counted && self.letters.len() > 0) {
             return;
         }
@@ -96,17 +99,13 @@ impl Inventory {
             has_notice && !is_counted && (before.needs_count || before.list.is_empty() || is_restated);
         let duplicate = arrivals.duplicates(counted).next();
         let noticed_at_ms = duplicate.map(|(_, later)| later.occurred_at_ms);
-        match duplicate {
-            Some(pair)
-                if noticed_at_ms > before.noticed_at_ms
-                    || noticed_cause.is_some_and(|it| it != cause_of(pair.0)) =>
-            {
+        if let Some(pair @ (other, _)) = duplicate {
+            // A deleted notice is raised again only for a later duplicate. An open one is also replaced if its cause has changed.
+            if noticed_at_ms > before.noticed_at_ms || noticed_cause.is_some_and(|it| it != cause_of(other)) {
                 self.notify_of_receipt(step, &key, pair);
             }
-            None if !arrivals.needs_count && (has_notice || before.noticed_at_ms.is_some()) => {
-                step.notices.push(Notice::Close(receipt_notice_id(&key)));
-            }
-            _ => {}
+        } else if !arrivals.needs_count && (has_notice || before.noticed_at_ms.is_some()) {
+            step.notices.push(Notice::Close(receipt_notice_id(&key)));
         }
         // Suspect an import only if there was no notice, not even a deleted one. Otherwise it may have corrected a double receipt.
         if !has_notice

@@ -28,6 +28,7 @@ impl Inventory {
         movement: &Movement,
         reporter: Option<Reporter>,
     ) {
+        // Both kinds of movement revise what the latest count has found.
         if movement.is_already_counted_correction() || movement.withdraws_count() {
             if let Some(variance) = &mut arrivals.variance {
                 variance.qty = variance.qty.saturating_add(movement.qty);
@@ -76,6 +77,7 @@ impl Inventory {
         let (paperwork, default_reporter) = match movement.cause {
             _ if movement.kind == MovementKind::Reversed => return None,
             Cause::Transfer { transfer } => {
+                // A transfer's movement on its source row is no arrival.
                 self.transfers.find(transfer).filter(|&ix| self.transfers.get(ix).to == row)?;
                 (Paperwork::Document, Reporter::System)
             }

@@ -20,6 +20,7 @@ impl Inventory {
         row: &RowKey,
         (other, receipt): (OtherBooking<'_>, &Arrival),
     ) {
+        // While new notices are withheld, an open one is still updated.
         if self.withholds_receipt_notices() && self.open_notice(step, receipt_notice_id(row)).is_none() {
             return;
         }
@@ -75,14 +76,8 @@ impl Inventory {
         } else {
             json!({ "earlierSeq": other_seq.0, "earlierQty": other_qty, "seq": receipt.seq.0, "qty": receipt.qty })
         };
-        raise(
-            step,
-            receipt_notice_id(row),
-            &row.store,
-            item_notice_cause(cause_of(other), &row.item),
-            body,
-            &text,
-        );
+        let cause = item_notice_cause(cause_of(other), &row.item);
+        raise(step, receipt_notice_id(row), &row.store, cause, body, &text);
     }
 
     /// The cause of an open notice. It includes what the earlier commands of an atomic batch have raised or closed.

@@ -46,6 +46,7 @@ impl Arrival {
             }
             (false, false) => !has_common_reporter || self.repeats(other),
         };
+        // Equal quantities from different reporters are stronger evidence, so they may be further apart.
         let is_alike = self.qty == other.qty && !has_common_reporter;
         let limit_ms = if is_alike { ARRIVALS_WINDOW_MS } else { SAME_ARRIVAL_MS };
         is_suspect && self.occurred_at_ms.abs_diff(other.occurred_at_ms) <= limit_ms
@@ -145,7 +146,8 @@ impl Arrivals {
         (arrival.qty <= total.qty.unsigned_abs().saturating_mul(2)).then_some(total)
     }
 
-    /// The latest receipt that a book entry may have removed. The file may also differ by some sales or a write-off.
+    /// The latest receipt of which an import's `entry` has removed at least three quarters, such as 9 of 12. The imported file may also
+    /// differ by some sales or a write-off.
     pub(super) fn removed_by(&self, entry: &Variance) -> Option<&Arrival> {
         let removed = u64::try_from(entry.qty.checked_neg()?).ok()?;
         self.list.iter().rev().find(|it| entry.follows(it) && removed >= it.qty - it.qty / 4)
@@ -164,9 +166,8 @@ impl Arrivals {
         let follows_receipt = self.has_receipt_since(earlier, count.occurred_at_ms);
         let leaves_surplus = count.qty < 0 && earlier.qty.saturating_add(count.qty) > 0;
         let limit_ms = if earlier.awaits_delivery() { OVERDUE_DELIVERY_MS } else { SAME_ARRIVAL_MS };
-        if count.occurred_at_ms.abs_diff(earlier.occurred_at_ms) > limit_ms
-            || (follows_receipt && !leaves_surplus)
-        {
+        let is_too_far = count.occurred_at_ms.abs_diff(earlier.occurred_at_ms) > limit_ms;
+        if is_too_far || (follows_receipt && !leaves_surplus) {
             return None;
         }
         let dated = if count.qty > 0 { count } else { earlier };
