@@ -16,9 +16,10 @@ impl Inventory {
     #[inline]
     pub(super) fn materialise_for_late_fact(&mut self, step: &mut Step, ix: LiveRow, time: UtcMillis) {
         let Some(agreed_at) = self.first_agreed_from(ix.slot(), time) else { return };
-        // A late count would take the place of one with the same time.
+        // The comparison with `time` is strict, because a late count takes the place of a booked one with the same time.
         let booked_at = self.timeline.of_row(ix.slot()).latest_count.map(|count| count.utc(self.clock.utc()));
-        if !booked_at.is_some_and(|at| time < at && at < agreed_at) {
+        let is_absorbed_by_booked_count = booked_at.is_some_and(|at| time < at && at < agreed_at);
+        if !is_absorbed_by_booked_count {
             self.materialise_from(step, ix, time);
         }
     }
@@ -74,9 +75,12 @@ impl Inventory {
         let by = Attribution { actor: actor.as_ref(), ..Attribution::default() };
         self.book(step, by, ix, (MovementKind::Counted, 0, cause));
         self.tag_last(step, |tagged| {
-            (tagged.run, tagged.book_entry, tagged.agreed) = (Some(run), true, Some(time));
+            tagged.run = Some(run);
+            tagged.book_entry = true;
+            tagged.agreed = Some(time);
         });
         self.extend_run(run, self.clock.last_seq);
+        // The entry becomes the row's latest booked count, unless the row has a later one.
         let booked = self.timeline.of_row(ix.slot()).latest_count;
         let later = booked.filter(|&booked| time.is_before(booked, self.clock.utc()));
         self.set_latest_count(ix.slot(), later.or(Some(time)));

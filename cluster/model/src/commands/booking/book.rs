@@ -17,7 +17,7 @@ impl Inventory {
         self.book_with(step, by, ix, booking, |_, _| {});
     }
 
-    /// Like [`Self::book`], but also applies `change` to the row. It updates the digest, the undo log and the indexes with the row.
+    /// Like [`Self::book`], but also applies `change` to the row and to its *extra*, the fields that most rows leave at their defaults.
     pub(crate) fn book_with(
         &mut self,
         step: &mut Step,
@@ -34,6 +34,7 @@ impl Inventory {
             false => seq,
         };
         self.clock.last_seq = seq;
+        // Change the row, and with it the undo log, the digest and the indexes.
         let names = self.row_names(ix);
         let row = self.rows.get_mut(ix);
         self.undo.push(|| Undo::Row(ix, row.clone()));
@@ -73,6 +74,7 @@ impl Inventory {
             extra.committed + extra.blocked <= row.reserved || may_strand(),
             "committed and blocked units are reserved: {extra:?}, {row:?}"
         );
+        // Note what the end of the command needs for stock signals and for notices of double receipts.
         let level = extra.level(row);
         if level != level_before && self.rules().stock_signals {
             step.crossings.push(Crossing {
@@ -82,19 +84,11 @@ impl Inventory {
                 after: level,
             });
         }
-        let RowExtra { committed, blocked, low_stock_at, planned_buffer, .. } = extra;
-        let detail = (extra != RowExtra::default() || supplied > 0).then(|| {
-            let promises =
-                extra.promises().or_else(|| (supplied > 0 || planned_buffer > 0).then(Default::default));
-            let extension = promises.map(|promises| {
-                Box::new(MovementExtension { promises, supplied, planned_buffer, ..Default::default() })
-            });
-            Box::new(MovementDetail { committed, blocked, low_stock_at, extension, ..Default::default() })
-        });
         if matches!(kind, Received | TransferIn | Reversed | Counted) && self.rules().filed_reports {
             let change = ArrivalChange::Movement { record: step.records.len(), reporter: by.reporter };
             step.arrival_changes.push((ix, change));
         }
+        // Append the movement. It states the sellable quantity only where that differs from `available`.
         let at = self.clock.now;
         let sellable = Some(if extra.sale_stopped { 0 } else { row.offered() })
             .filter(|&units| units != row.available && self.rules().sellable_on_movements);
@@ -114,7 +108,7 @@ impl Inventory {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
-            detail,
+            detail: movement_detail(&extra, supplied),
         }));
         if sellable.is_some() {
             self.tag_last(step, |tagged| tagged.sellable = sellable);
@@ -161,11 +155,8 @@ impl Inventory {
     /// Refuses a change if it would take a row beyond `MAX_TOTAL`. `delta` is the change to the balances, and `sum` is the new
     /// value of the affected lifetime total.
     pub(crate) fn check_overflow(&self, ix: RowSlot, delta: i64, sum: u64) -> Result<(), Refusal> {
-        if self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL {
-            Ok(())
-        } else {
-            Err(out_of_range(self.row_key(ix)))
-        }
+        let fits = self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL;
+        if fits { Ok(()) } else { Err(out_of_range(self.row_key(ix))) }
     }
 
     /// Sets optional (tagged) fields of the movement that was just booked. Movements have none before model version 8.
@@ -174,6 +165,20 @@ impl Inventory {
             step.change_last_movement(|movement| change(movement.tagged_mut()));
         }
     }
+}
+
+/// The detail that states a row's `extra` and the pre-ordered units that a movement has `supplied`, or `None` if all are at the default.
+#[inline]
+fn movement_detail(extra: &RowExtra, supplied: u64) -> Option<Box<MovementDetail>> {
+    if *extra == RowExtra::default() && supplied == 0 {
+        return None;
+    }
+    let RowExtra { committed, blocked, low_stock_at, planned_buffer, .. } = *extra;
+    let promises = extra.promises().or_else(|| (supplied > 0 || planned_buffer > 0).then(Default::default));
+    let extension = promises.map(|promises| {
+        Box::new(MovementExtension { promises, supplied, planned_buffer, ..Default::default() })
+    });
+    Some(Box::new(MovementDetail { committed, blocked, low_stock_at, extension, ..Default::default() }))
 }
 
 /// Changes a row's balances (first match) and its lifetime totals (second match) for a movement of `qty` units.

@@ -35,10 +35,9 @@ impl Inventory {
         for position in first..step.records.len() {
             let Record::Movement(movement) = &mut step.records[position] else { continue };
             let (seq, delta) = (movement.seq, movement.goods_moved());
-            let Some(ix) = self
-                .find_live_row(&movement.store, &movement.item)
-                .filter(|_| delta != 0 && movement.reversal().is_none())
-            else {
+            // Only a movement of goods gets a date here, and never one that reverses another.
+            let is_datable = delta != 0 && movement.reversal().is_none();
+            let Some(ix) = self.find_live_row(&movement.store, &movement.item).filter(|_| is_datable) else {
                 continue;
             };
             movement.set_fact(self.fact_cause(ix.slot(), event, occurred_at));
@@ -58,7 +57,7 @@ impl Inventory {
         }
     }
 
-    /// Builds the cause of a dated movement of row `ix`. It includes the row's newest stated time, so call it before [`Self::add_change_to_timeline`].
+    /// Builds the cause of a dated movement of row `ix`. It reads the row's timeline, so call it before the movement is added there.
     pub(crate) fn fact_cause(
         &self,
         ix: RowSlot,
@@ -106,8 +105,7 @@ impl Inventory {
         time: UtcMillis,
     ) {
         self.materialise_for_late_fact(step, ix, time);
-        let counted_total = (self.rows.get(ix.slot()).counted - delta).unsigned_abs();
-        if self.check_overflow(ix.slot(), -delta, counted_total).is_ok() {
+        if self.check_bookable(ix.slot(), MovementKind::Counted, -delta).is_ok() {
             let reason = Reason::new(ALREADY_COUNTED).ok();
             let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::AlreadyCounted), ..by };
             self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
@@ -126,6 +124,7 @@ impl Inventory {
             return;
         };
         let mut extra = self.extras.get(row);
+        // Pre-orders never exceed the dated incoming units or the row's shortage.
         let most = self.transfers.due_within(row, ..).min(self.rows.get(row).shortage());
         let preordered = (extra.preordered + supplied).min(most);
         if std::mem::replace(&mut extra.preordered, preordered) != preordered {
@@ -137,8 +136,12 @@ impl Inventory {
     /// Stores the time of the row's latest count after a count was booked or withdrawn. If that time stays the same, `idle_counts` records
     /// the current sequence number, so that a concurrent ledger look-up by the leader can be recognised as stale.
     pub(crate) fn set_latest_count(&mut self, ix: RowSlot, time: Option<CountTime>) {
-        let time = time.map(|time| self.not_in_future(time));
-        if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
+        // A count in the future would absorb every sale until its time came, so it is redated to the present.
+        let is_wrong = |count| self.rules().clock_corrections && self.is_in_future(count);
+        let time =
+            time.map(|time| if is_wrong(time) { self.redated(time, self.clock.utc().0) } else { time });
+        let is_unchanged = time == self.timeline.of_row(ix).latest_count;
+        if self.rules().pending_matches && is_unchanged {
             let number = self.rows.get(ix).number.get();
             let seq = self.clock.last_seq;
             let owner = self.owner_of_row(ix);
@@ -147,15 +150,6 @@ impl Inventory {
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, time);
-    }
-
-    /// Returns `count`, redated to the present if it is in the future, where it would absorb every sale until its time came.
-    fn not_in_future(&self, count: CountTime) -> CountTime {
-        if self.rules().clock_corrections && self.is_in_future(count) {
-            self.redated(count, self.clock.utc().0)
-        } else {
-            count
-        }
     }
 
     /// Whether a count's time is further in the future than clock skew can explain, which means that a clock was wrong.

@@ -56,9 +56,8 @@ impl Inventory {
     /// Stores the UTC time of each dead letter from before model version 7. A time that is derived shifts with the clock's offset.
     pub(crate) fn pin_letter_times(&mut self) {
         let (_, offset_ms) = self.clock.utc();
-        let slots: Vec<u32> =
-            self.letters.after(None, 0).filter_map(|letter| self.letters.find(letter.id.uuid())).collect();
-        for ix in slots {
+        let slots = self.letters.after(None, 0).filter_map(|letter| self.letters.find(letter.id.uuid()));
+        for ix in Vec::from_iter(slots) {
             self.change_letter(ix, |letter| letter.at_utc = Some(letter.at.to_utc(offset_ms)));
         }
     }
@@ -73,11 +72,12 @@ impl Inventory {
             reason: new.reason.clone(),
             body: new.body.clone(),
             at: self.clock.now,
-            number: 0,
+            number: 0, // `insert_letter` assigns it.
             at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
             cause: new.cause.filter(|_| self.rules().typed_letter_causes).cloned().map(Box::new),
         };
         let Some(ix) = self.letters.find(new.id.uuid()) else { return self.insert_letter(letter) };
+        // A known letter already counts against the limit of its category, so it needs space only if it moves to another.
         if self.letter_room(&letter.summary()) != self.letter_room(&self.letters.get(ix).summary()) {
             self.check_letter_room(&letter)?;
         }

@@ -2,7 +2,6 @@
 
 use smallvec::SmallVec;
 
-use super::units::row_of;
 use crate::commands::prelude::*;
 
 /// Up to this many lines, a linear scan finds duplicates faster than a sorted map.
@@ -31,10 +30,7 @@ pub fn part_of(line: &Line, qty: u64) -> Option<Line> {
     Some(Line { qty: Quantity::new(qty).ok()?, ..line.clone() })
 }
 
-/// Merges lines for the same row. Rows stay in order of first appearance.
-///
-/// # Errors
-/// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] if a sum is too large.
+/// Merges lines for the same row, in order of first appearance. Refuses an empty list, and a sum beyond [`MAX_TOTAL`].
 pub fn merge_lines(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
     match lines {
         [] => return Err(Refusal::NoLines),
@@ -59,7 +55,7 @@ pub fn merge_lines(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
         // Both operands fit in 53 bits, so the sum cannot overflow.
         merged[place].qty += line.qty.get();
         if merged[place].qty > MAX_TOTAL {
-            return Err(Refusal::QuantityOutOfRange { row: Some(row_of(line)) });
+            return Err(out_of_range(row_of(line)));
         }
     }
     Ok(merged)

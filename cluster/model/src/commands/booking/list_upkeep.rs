@@ -6,6 +6,7 @@ impl Inventory {
     /// Reindexes the changed records. The order matters: a changed hold marks its order as changed, and an order marks its oversold rows.
     pub(crate) fn update_lists(&mut self) {
         while let Some(ix) = self.holds.lists.changed.pop() {
+            // A listing of `None` takes the slot out of the lists. Carts and the holds of ended orders are indexed on demand instead.
             let hold = self.holds.slot(ix).filter(|hold| !hold.is_cart());
             if let Some(order) = hold.and_then(|hold| self.orders.find(hold.order?)) {
                 self.orders.lists.changed.insert(order);
@@ -17,6 +18,7 @@ impl Inventory {
             self.sums.orders = self.orders.rehash(ix);
             let order = self.orders.slot(ix);
             let found = order.and_then(|order| Some((order, self.holds.get(self.holds.find(order.hold)?))));
+            // The listing of a row that is short depends on the orders that wait for it.
             for (row, _) in found.iter().flat_map(|(_, hold)| hold.reserved_lines()) {
                 if self.rows.get(row).available < 0 {
                     self.oversold.changed.insert(row);

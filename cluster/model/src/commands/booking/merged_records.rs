@@ -27,8 +27,9 @@ impl Inventory {
         }
         let result = rule(self);
         for (id, before, after) in repointed {
+            let is_changed_by_rule = self.copy_record(id) != after;
             match before {
-                _ if self.copy_record(id) != after => {}
+                _ if is_changed_by_rule => {}
                 RecordCopy::Transfer(ix, before) => self.change_transfer(ix, |transfer| *transfer = before),
                 RecordCopy::Hold(ix, before, order) => {
                     self.change_hold(ix, |hold| *hold = before);

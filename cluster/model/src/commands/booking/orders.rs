@@ -5,10 +5,7 @@ use crate::commands::prelude::*;
 use crate::tables::orders::OrderTags;
 
 impl Inventory {
-    /// The slot of an order's hold.
-    ///
-    /// # Panics
-    /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
+    /// The slot of an order's hold. It always exists, because it is evicted only together with the order.
     pub(crate) fn hold_of(&self, ix: OrderSlot) -> HoldSlot {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }

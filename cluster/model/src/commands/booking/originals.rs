@@ -19,7 +19,9 @@ impl Inventory {
         let RowKey { store, item } = &original.row;
         let oldest = self.clock.utc().0.0.saturating_sub_unsigned(self.config.event_window_ms);
         let can_follow = original.kind != MovementKind::Counted && original.committed_at.0 >= oldest;
-        self.merges_of(store, item).next().filter(|_| can_follow)?;
+        if !can_follow || self.merges_of(store, item).next().is_none() {
+            return None;
+        }
         self.find_live_row(store, &self.stocked_as(store, item))
     }
 
@@ -31,9 +33,10 @@ impl Inventory {
         reference: Option<&Reference>,
     ) -> impl Iterator<Item = (RowSlot, u64)> {
         let known = order.and_then(|order| self.orders.find(order)).into_iter();
-        let filed = known.flat_map(|ix| &self.orders.get(ix).tagged.rare.uncovered).filter_map(|line| {
+        let on_order = known.flat_map(|ix| &self.orders.get(ix).tagged.rare.uncovered).filter_map(|line| {
             Some((self.current_slot(self.row_slot(&line.store, &line.item)?), line.qty.get()))
         });
+        // Skip the index look-ups if no event at all waits for its document.
         let order = order.filter(|_| self.recent.weight(Class::Pending) > 0).into_iter();
         let keys = order.flat_map(move |order| {
             let by_id = IndexKey::document(ArchiveId::Order(order));
@@ -44,7 +47,7 @@ impl Inventory {
             .flat_map(|(_, event)| event.uncovered())
             .filter(|original| original.kind == MovementKind::Sold)
             .filter_map(|sale| Some((self.row_of_original(sale).ok()?.slot(), sale.delta.unsigned_abs())))
-            .chain(filed)
+            .chain(on_order)
     }
 }
 

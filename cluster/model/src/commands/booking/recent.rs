@@ -39,10 +39,13 @@ impl Inventory {
             if is_per_store {
                 self.forget_beyond_shares(class, budget);
             }
-            while let Some(at) = self.recent.oldest(class)
-                && ((!is_per_store && self.recent.weight(class) > class.limit())
-                    || (budget > 0 && self.is_past_window(at, class.window_ms(self.config.event_window_ms))))
-            {
+            let window_ms = class.window_ms(self.config.event_window_ms);
+            while let Some(at) = self.recent.oldest(class) {
+                let is_over_limit = !is_per_store && self.recent.weight(class) > class.limit();
+                let is_expired = budget > 0 && self.is_past_window(at, window_ms);
+                if !is_over_limit && !is_expired {
+                    break;
+                }
                 self.recent_mut().remove_oldest(class);
                 budget = budget.saturating_sub(1);
                 if matches!(class, Class::Reviews) {
@@ -74,6 +77,7 @@ impl Inventory {
             return;
         }
         for record in &mut step.records[first..] {
+            // A materialised agreement entry keeps the run of its own import.
             if let Record::Movement(movement) = record
                 && !movement.has_agreed()
             {

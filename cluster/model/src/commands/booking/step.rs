@@ -1,6 +1,7 @@
 //! The context that command handlers receive, and the mutations that they share.
 //!
 //! Each mutation updates the digest and the undo log together with the record. Orders alone are hashed at the end of the entry.
+//! An *agreement entry* is an imported count that changed nothing: see `agreed_counts`.
 
 use std::sync::Arc;
 
@@ -212,7 +213,10 @@ impl RowName<'_> {
 impl Inventory {
     /// Looks up a store event's deduplication record, first in memory and then in the archive.
     pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
-        self.events.find(id).cloned().or_else(|| self.archived_event(step, id))
+        self.events.find(id).cloned().or_else(|| {
+            let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
+            Some(event)
+        })
     }
 
     /// Adds a record with a new id to the table of store events, and updates the digest.
@@ -281,11 +285,6 @@ impl Inventory {
     /// The newest archived version of a record. The archive's in-memory tail wins over what the leader read from disk for this entry.
     pub(crate) fn archived(&self, step: &Step, id: ArchiveId) -> Option<Body> {
         Body::of(self.archive.find(id).or_else(|| step.found.get(&id))?, self.rows.slot_count())
-    }
-
-    fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
-        let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
-        Some(event)
     }
 
     /// An archived idempotency key that is within its window. Its stored reply never changes, so it is not moved back into memory.

@@ -22,6 +22,7 @@ pub enum OutcomeRef {
     Hold(HoldSlot),
     Transfer(TransferSlot),
     Order(OrderSlot),
+    /// Success with no record to return. It is named after the `Tick` command, but any command with an empty response uses it.
     Ticked,
     Other(Box<Outcome>),
 }

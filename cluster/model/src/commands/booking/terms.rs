@@ -56,6 +56,7 @@ pub struct GoodsChecks<'a> {
 #[derive(Clone, Copy, Serialize)]
 pub struct Terms<'a> {
     pub accept_until: Option<UtcMillis>,
+    /// The rows whose lines are granted even without stock.
     pub forced: &'a [RowKey],
     pub metadata: &'a Metadata,
     pub live_only: bool,
@@ -91,11 +92,8 @@ impl<'a> Terms<'a> {
     pub fn mix(&self, content: u64) -> u64 {
         let Self { accept_until, forced, metadata, live_only, rerouting, .. } = *self;
         let is_plain = accept_until.is_none() && forced.is_empty() && metadata.is_empty();
-        if is_plain && !live_only && rerouting.is_none() {
-            content
-        } else {
-            content_hash(&(content, content_hash(self)))
-        }
+        let is_default = is_plain && !live_only && rerouting.is_none();
+        if is_default { content } else { content_hash(&(content, content_hash(self))) }
     }
 }
 
@@ -124,10 +122,6 @@ impl Inventory {
 
 /// Refuses a command whose record has a `current` version other than the `expected` one. A record without a version passes.
 pub fn check_expected_version(current: Option<u64>, expected: u64) -> Result<(), Refusal> {
-    match current {
-        Some(current_version) if current_version != expected => {
-            Err(Refusal::VersionConflict { current_version })
-        }
-        _ => Ok(()),
-    }
+    let other = current.filter(|&current| current != expected);
+    other.map_or(Ok(()), |current_version| Err(Refusal::VersionConflict { current_version }))
 }
