@@ -3,9 +3,9 @@
 //! A cart or an order is a *basket*. Its record says how many of its units count against each launch, and an owner's total is the sum of
 //! those records. A record is keyed by the ledger record that created the basket, so it outlasts a new hold and the archive.
 //!
-//! A command that adds units gets a [`LaunchPlan`] before it changes anything, and passes it to [`Inventory::update_launch_allowance`] afterwards.
-//! One that frees units calls [`Inventory::free_launch_allowance`]. Counted units go first: a cart that had 5 units before the launch and
-//! added 2 has its whole allowance back at 5.
+//! A command that adds units gets a [`LaunchPlan`] before it changes anything, and then passes it to
+//! [`Inventory::update_launch_allowance`]. One that frees units calls [`Inventory::free_launch_allowance`]. Counted units go first: a cart
+//! that had 5 units before the launch and added 2 has its whole allowance back at 5.
 //!
 //! Units that are older than the launch, or forced, are *exempt*, even from the check of a late payment. A hold that is older than the
 //! launch and has no record has only such units. Any other basket keeps its record through an expiry, to tell them from the rest.
@@ -124,6 +124,7 @@ impl Inventory {
         }
         let parts = self.parts(ix, lines, HoldLine::expired).unwrap_or_default();
         let mut demands = Vec::new();
+        // Find the launches of the expired items, and of the hold's kits that contain them.
         for part in &parts {
             let row = self.row_key(part.row);
             let source = Source::Store(row.store);
@@ -139,6 +140,7 @@ impl Inventory {
         if !self.rules().launch_units_tracked {
             demands.retain(|demand| !self.is_older(ix, &demand.launch));
         }
+        // Each demand wants the sets that the reacquired units complete. Exempt units count as forced, so they need no allowance.
         let known = self.known_units(ix);
         let taken = map_of(parts.iter().map(|part| (part.row, part.qty)));
         for demand in &mut demands {
@@ -164,7 +166,8 @@ impl Inventory {
         if !self.catalog.has_launches() || !self.rules().launch_units_tracked {
             return None;
         }
-        let (hold, mut units) = (self.holds.get(old), self.known_units(old));
+        let hold = self.holds.get(old);
+        let mut units = self.known_units(old);
         let loose = hold.lines.iter().map(|line| (self.final_item_of(line.row), None));
         for (item, kit) in loose.chain(self.kits_of(hold).iter().map(|(kit, parts)| (kit, Some(parts)))) {
             if let Some(launch) = self.launch(item).filter(|launch| self.is_older(old, launch))
@@ -253,9 +256,8 @@ impl Inventory {
         demands.last_mut()
     }
 
-    /// Checks each demand against its launch and computes the basket's new counted and exempt units. Only added units that are not forced
-    /// need allowance: going from 2 units to 5, of which 1 is newly forced, needs 2. `excess` decides what happens beyond the allowance. If
-    /// hold `old` exists, its owner replaces `owner`, and `forced_rows` are those of its rows that the request forces.
+    /// Checks each demand against its launch and computes the basket's new counted and exempt units. `excess` decides what happens beyond
+    /// the allowance. If hold `old` exists, its owner replaces `owner`, and `forced_rows` are those of its rows that the request forces.
     fn plan_demands(
         &mut self,
         step: &mut Step,
@@ -274,30 +276,14 @@ impl Inventory {
         for demand in demands {
             let (launch, parts) = (demand.launch.id, demand.parts());
             let known = plan.units.extract_if(.., |units| units.launch == launch).next();
-            let held = |of: &dyn Fn(&HoldLine) -> u64| old.map_or(0, |old| self.sets_in(old, &parts, of));
-            let has_older_kit = old.is_some_and(|old| {
-                self.basket_seq(old) <= demand.launch.since.0
-                    && self.kits_of(self.holds.get(old)).iter().any(|(kit, _)| *kit == demand.item)
-            });
-            // A hold's lines do not show how many kits it has, so that number comes from the record.
-            let before = match &known {
-                Some(known) if demand.kit.is_some() => known.counted + known.exempt,
-                None if demand.kit.is_some() && !has_older_kit => 0,
-                _ => held(&|line| line.reserved + line.confirmed),
-            };
-            // The lines of an unpaid order include what has been handed over for it.
-            let old_hold = old.map(|old| self.holds.get(old));
-            let is_unpaid =
-                old_hold.is_some_and(|hold| hold.order.is_some() && hold.kind == HoldKind::Reservation);
-            let after = demand.wanted + if is_unpaid { 0 } else { held(&|line| line.confirmed).min(before) };
-            let forced_before = held(&|line| if forced_rows.contains(&line.row) { line.reserved } else { 0 });
-            let newly_forced = demand.forced.saturating_sub(forced_before.min(before));
-            let added = after.saturating_sub(before).saturating_sub(newly_forced);
+            let (before, after, added) =
+                self.units_of_demand(old, demand, &parts, known.as_ref(), forced_rows);
             let mut allowed = added;
             if added > 0
                 && excess != Excess::Accept
                 && let Err(line) = self.check_addition(step, demand, owner.as_ref(), added)
             {
+                // A missing owner is the caller's mistake, so even a partial grant is refused for it.
                 let lacks_owner =
                     line.launch.as_ref().is_some_and(|it| it.cause == LaunchCause::OwnerRequired);
                 if excess == Excess::Refuse || lacks_owner {
@@ -317,6 +303,37 @@ impl Inventory {
             }
         }
         Ok(plan)
+    }
+
+    /// The units of `demand` that a basket has before and after its command, and how many it adds that need allowance. Forced ones need
+    /// none: going from 2 units to 5, of which 1 is newly forced, gives `(2, 5, 2)`. `known` is the basket's record of the launch.
+    fn units_of_demand(
+        &self,
+        old: Option<HoldSlot>,
+        demand: &Demand,
+        parts: &Components,
+        known: Option<&LaunchUnits>,
+        forced_rows: &[RowSlot],
+    ) -> (u64, u64, u64) {
+        let held = |of: &dyn Fn(&HoldLine) -> u64| old.map_or(0, |old| self.sets_in(old, parts, of));
+        let has_older_kit = old.is_some_and(|old| {
+            self.basket_seq(old) <= demand.launch.since.0
+                && self.kits_of(self.holds.get(old)).iter().any(|(kit, _)| *kit == demand.item)
+        });
+        // A hold's lines do not show how many kits it has, so that number comes from the record.
+        let before = match known {
+            Some(known) if demand.kit.is_some() => known.counted + known.exempt,
+            None if demand.kit.is_some() && !has_older_kit => 0,
+            _ => held(&|line| line.reserved + line.confirmed),
+        };
+        // The lines of an unpaid order include what has been handed over for it.
+        let old_hold = old.map(|old| self.holds.get(old));
+        let is_unpaid =
+            old_hold.is_some_and(|hold| hold.order.is_some() && hold.kind == HoldKind::Reservation);
+        let after = demand.wanted + if is_unpaid { 0 } else { held(&|line| line.confirmed).min(before) };
+        let forced_before = held(&|line| if forced_rows.contains(&line.row) { line.reserved } else { 0 });
+        let newly_forced = demand.forced.saturating_sub(forced_before.min(before));
+        (before, after, after.saturating_sub(before).saturating_sub(newly_forced))
     }
 
     /// Refuses to add `added` units before the launch starts, or beyond the owner's allowance.
@@ -342,7 +359,8 @@ impl Inventory {
         owner: Option<&Owner>,
         added: u64,
     ) -> Result<(), UnsourcedLine> {
-        let (launch, Some(limit)) = (&demand.launch, demand.launch.limit_per_owner) else { return Ok(()) };
+        let launch = &demand.launch;
+        let Some(limit) = launch.limit_per_owner else { return Ok(()) };
         let owner = owner.ok_or_else(|| demand.refusal(LaunchCause::OwnerRequired, added, 0))?;
         let remaining =
             |state: &Self| limit.get().saturating_sub(state.recent.launch_totals.counted(launch, owner));
@@ -355,8 +373,9 @@ impl Inventory {
                 }
             }
         }
-        let (totals, remaining) = (&self.recent.launch_totals, remaining(self));
-        if remaining == limit.get() && totals.owner_count(launch.id) >= self.max_launch_owners() {
+        let remaining = remaining(self);
+        let is_new_owner = remaining == limit.get();
+        if is_new_owner && self.recent.launch_totals.owner_count(launch.id) >= self.max_launch_owners() {
             return Err(demand.refusal(LaunchCause::TooManyOwners, added, 0));
         }
         if added > remaining {

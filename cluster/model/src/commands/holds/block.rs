@@ -1,5 +1,6 @@
 //! Takes units off sale in a *block*: a hold without a deadline, for goods that are damaged, quarantined or recalled.
 
+use super::claims::reserved_line;
 use crate::ClusterTime;
 use crate::commands::prelude::*;
 use crate::tables::Hold;
@@ -103,14 +104,6 @@ impl Inventory {
         self.sums.holds = self.sums.holds.wrapping_add(block.digest());
         self.blocks.insert(block);
         self.undo.push(|| Undo::BlockAdded(id));
-        let line = |&(row, qty): &(RowSlot, u64)| HoldLine {
-            row,
-            requested: qty,
-            granted: qty,
-            reserved: qty,
-            confirmed: 0,
-            released: 0,
-        };
         let seq = self.clock.last_seq.0;
         self.add_hold(Hold {
             id,
@@ -122,7 +115,7 @@ impl Inventory {
             deadline: None.into(),
             ended_by: None,
             ended_at: ClusterTime(0),
-            lines: units.iter().map(line).collect(),
+            lines: units.iter().map(|&(row, qty)| reserved_line(row, qty, qty)).collect(),
             kind: HoldKind::Block,
             is_forced: false,
             terms: HoldTerms::default(),

@@ -1,4 +1,6 @@
 //! Decides how much of each line a new hold is granted, and reserves it. A *claim* is one requested line while that is decided.
+//!
+//! A *forced* line is granted even without stock. See `allowance` for launches, and `preorders` for incoming units.
 
 use super::allowance::{Excess, LaunchPlan, refused};
 use super::basket::{Basket, HoldRequest};
@@ -22,6 +24,7 @@ pub struct Claim {
     granted: u64,
     /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
     preordered: u64,
+    /// Whether the line raises its row's pre-ordered units.
     takes_incoming: bool,
     /// Whether the line may wait for a delivery.
     pub accepts_incoming: bool,
@@ -32,20 +35,18 @@ pub struct Claim {
 impl Claim {
     /// The hold line that reserves the granted quantity.
     pub fn line(&self) -> HoldLine {
-        HoldLine {
-            row: self.row,
-            requested: self.requested,
-            granted: self.granted,
-            reserved: self.granted,
-            confirmed: 0,
-            released: 0,
-        }
+        reserved_line(self.row, self.requested, self.granted)
     }
 
     /// The granted units beyond those that the old hold already reserves on the row.
     pub fn more(&self) -> u64 {
         self.granted.saturating_sub(self.own)
     }
+}
+
+/// The line of a new hold, which still reserves all that it was `granted`.
+pub(super) const fn reserved_line(row: RowSlot, requested: u64, granted: u64) -> HoldLine {
+    HoldLine { row, requested, granted, reserved: granted, confirmed: 0, released: 0 }
 }
 
 impl Inventory {
@@ -90,17 +91,16 @@ impl Inventory {
         let has_stock = claims.iter().any(|claim| claim.granted > 0);
         for cap in &plan.caps {
             let mut left = cap.available.unsigned_abs();
-            for claim in claims
-                .iter_mut()
-                .filter(|claim| !claim.is_forced && *self.final_item_of(claim.row) == cap.item)
-            {
+            let is_capped = |claim: &Claim| !claim.is_forced && *self.final_item_of(claim.row) == cap.item;
+            for claim in claims.iter_mut().filter(|claim| is_capped(claim)) {
                 claim.allowed = claim.granted.min(left);
                 left -= claim.allowed;
             }
         }
         let first = &plan.caps[0];
         let is_empty = claims.iter().all(|claim| claim.granted.min(claim.allowed) == 0);
-        if is_empty && (has_stock || first.available == 0) { Err(refused(first.clone())) } else { Ok(()) }
+        let is_launch_the_cause = has_stock || first.available == 0;
+        if is_empty && is_launch_the_cause { Err(refused(first.clone())) } else { Ok(()) }
     }
 
     pub(crate) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
@@ -126,6 +126,7 @@ impl Inventory {
         let had: Option<BTreeMap<RowSlot, u64>> =
             old.map(|old| self.holds.get(old).reserved_lines().collect());
         let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
+        // A single line, the usual case, is looked up without an allocation.
         let (one, several);
         let rows = if let [merged] = merged {
             one = find(merged);
@@ -142,6 +143,8 @@ impl Inventory {
         let mut retired = Vec::new();
         for (merged, &row) in merged.iter().zip(rows) {
             let own = had.as_ref().and_then(|had| had.get(&row)).copied().unwrap_or_default();
+            let kept_from = old.filter(|_| own > 0);
+            // A retired row takes no new units, but a replacement may keep those that it has.
             if self.rows.get(row).retired && merged.qty > own {
                 retired.push(merged.key());
             }
@@ -153,9 +156,8 @@ impl Inventory {
                 granted: 0,
                 preordered: 0,
                 takes_incoming: false,
-                accepts_incoming: own > 0
-                    && old.is_some_and(|old| self.holds.get(old).terms.accepts_incoming),
-                is_forced: own > 0 && old.is_some_and(|old| self.stays_forced(old, row)),
+                accepts_incoming: kept_from.is_some_and(|old| self.holds.get(old).terms.accepts_incoming),
+                is_forced: kept_from.is_some_and(|old| self.stays_forced(old, row)),
             });
         }
         if !retired.is_empty() {
@@ -173,13 +175,13 @@ impl Inventory {
         allow_partial: bool,
     ) -> Result<(), Refusal> {
         let short = self.measure(terms, claims);
-        let nothing = claims.iter().all(|claim| claim.granted == 0);
-        if !short.is_empty() && (!allow_partial || nothing) {
+        let is_nothing_granted = claims.iter().all(|claim| claim.granted == 0);
+        if !short.is_empty() && (!allow_partial || is_nothing_granted) {
             self.check_live(terms, short.iter().map(|line| &line.row.store))?;
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
         if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(claim.row)) });
+            return Err(out_of_range(self.row_key(claim.row)));
         }
         debug_assert!(
             claims
@@ -187,6 +189,7 @@ impl Inventory {
                 .all(|it| it.granted == it.requested || (allow_partial && it.granted < it.requested)),
             "a line gets what it requests, or less if the caller allows that"
         );
+        // Nothing can refuse from here on. Free the stock of overdue holds, and then see which lines must wait for a delivery.
         for claim in claims.iter().filter(|claim| claim.more() > 0) {
             self.expire_due_on(step, claim.row, |row| row.may_reserve(claim.more()));
         }
@@ -240,6 +243,7 @@ impl Inventory {
         let Row { store, item, .. } = *self.rows.get(row);
         let is_forced =
             !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item));
+        // Forcing does not override a stop-sale, unless the goods have left already.
         if is_forced && (terms.is_fact || !self.is_row_stopped(row)) {
             return signed(wanted);
         }
@@ -350,8 +354,9 @@ impl Inventory {
         if order.is_none() {
             return 0;
         }
-        let sales = self.early_sales(order, reference);
-        let on_row = sales.filter(|&(number, _)| number == self.rows.get(row).number.get());
+        let sales = self.uncovered_hand_overs(order, reference);
+        let on_row =
+            sales.filter(|&(sold, _)| self.rows.get(sold).number.get() == self.rows.get(row).number.get());
         on_row.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
     }
 
@@ -362,19 +367,10 @@ impl Inventory {
         reference: Option<&Reference>,
     ) -> BTreeMap<u64, u64> {
         let mut units = BTreeMap::new();
-        for (row, qty) in self.early_sales(order, reference) {
-            let sum = units.entry(row).or_insert(0);
+        for (row, qty) in self.uncovered_hand_overs(order, reference) {
+            let sum = units.entry(self.rows.get(row).number.get()).or_insert(0);
             *sum = MAX_TOTAL.min(*sum + qty);
         }
         units
-    }
-
-    /// [`Self::uncovered_hand_overs`], with each row's number in place of its slot.
-    fn early_sales(
-        &self,
-        order: Option<OrderId>,
-        reference: Option<&Reference>,
-    ) -> impl Iterator<Item = (u64, u64)> {
-        self.uncovered_hand_overs(order, reference).map(|(row, qty)| (self.rows.get(row).number.get(), qty))
     }
 }

@@ -45,6 +45,7 @@ impl<'a> Handler<'a> for Confirm<'a> {
         }
         let hold = state.holds.get(ix);
         match hold.ended_by {
+            // A cart whose lines have all been removed stays open, but has nothing to sell.
             None if hold.is_emptied() => Err(Refusal::NoLines),
             None | Some(EndedBy::Confirm) => {
                 if !taking.force && !taking.timing.is_fact() {

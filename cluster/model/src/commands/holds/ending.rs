@@ -1,8 +1,8 @@
-//! Sells, releases and reacquires the units of a hold, for the commands on holds and on orders.
+//! Sells, releases and *reacquires* (reserves again after an expiry) the units of a hold, for the commands on holds and on orders.
 
 use super::basket::Part;
 use crate::commands::prelude::*;
-use crate::tables::Hold;
+use crate::tables::{Hold, Row};
 use crate::{ClusterTime, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.
@@ -96,10 +96,7 @@ impl Inventory {
         for part in &parts {
             self.sell(step, by, part, cause.clone(), kind);
         }
-        self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
-            line.reserved -= qty;
-            line.confirmed += qty;
-        });
+        self.settle_as_confirmed(ix, &parts);
         Ok(Success::applied(ix))
     }
 
@@ -184,11 +181,19 @@ impl Inventory {
             "only an expired hold is reacquired"
         );
         let parts = self.parts(ix, lines, HoldLine::expired)?;
-        self.check_rows_exist(&parts)?;
+        let removed = self.rows_where(&parts, |row| row.removed);
+        if !removed.is_empty() {
+            return Err(Refusal::UnknownItem { rows: removed, omitted: 0 });
+        }
         if timing.is_fact() {
+            // The goods have left, so a lack of stock cannot refuse. Only a balance beyond `MAX_TOTAL` can.
             parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
         } else {
-            self.check_not_retired(&parts)?;
+            // Reacquiring makes a new reservation, which a retired row refuses. Model versions 1 and 2 allowed it.
+            let retired = self.rows_where(&parts, |row| row.retired && self.rules().rows_reactivate);
+            if !retired.is_empty() {
+                return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
+            }
             if self.catalog.has_stop_sales() {
                 self.check_not_stopped(&parts, self.holds.get(ix))?;
             }
@@ -199,7 +204,7 @@ impl Inventory {
         }
         self.check_sold_total(&parts)?;
         if let Some(part) = parts.iter().find(|part| !self.reserved_total_fits(part.row, part.qty)) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) });
+            return Err(out_of_range(self.row_key(part.row)));
         }
         for part in &parts {
             self.expire_due_on(step, part.row, |row| row.may_reserve(part.qty));
@@ -227,8 +232,16 @@ impl Inventory {
         });
     }
 
+    /// Moves `parts` from reserved to confirmed on the lines of a hold.
+    pub(super) fn settle_as_confirmed(&mut self, ix: HoldSlot, parts: &[LinePart]) {
+        self.settle(ix, parts, EndedBy::Confirm, |line, qty| {
+            line.reserved -= qty;
+            line.confirmed += qty;
+        });
+    }
+
     /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
-    pub(super) fn settle(
+    fn settle(
         &mut self,
         ix: HoldSlot,
         parts: &[LinePart],
@@ -254,19 +267,13 @@ impl Inventory {
     /// the backorder limit and pre-ordered units, because its sale takes no goods yet, whereas a fulfillment does.
     fn check_not_blocked(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
-            let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
-            let backorders = if hold.kind == HoldKind::Committed {
-                0
-            } else {
-                row.backorder_limit.get() + self.extras.get(part.row).preordered
-            };
-            let available = row.on_hand() - signed(blocked)
+            let (row, extra) = (self.rows.get(part.row), self.extras.get(part.row));
+            let is_committed = hold.kind == HoldKind::Committed;
+            let backorders = if is_committed { 0 } else { row.backorder_limit.get() + extra.preordered };
+            let available = row.on_hand() - signed(extra.blocked)
                 + signed(backorders + self.handed_over_early(hold.order, None, part.row));
-            (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
-                row: self.row_key(part.row),
-                requested: part.qty,
-                available: available.max(0),
-            })
+            let is_short = extra.blocked > 0 && available < signed(part.qty);
+            is_short.then(|| self.short_line(part, available.max(0)))
         };
         let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
         if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
@@ -277,7 +284,7 @@ impl Inventory {
         let stopped = self.stopped_rows(hold);
         let short_line = |part: &LinePart| {
             let &(_, on_sale) = stopped.get(&part.row).filter(|(_, on_sale)| *on_sale < part.qty)?;
-            Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: signed(on_sale) })
+            Some(self.short_line(part, signed(on_sale)))
         };
         let lines = Vec::from_iter(parts.iter().filter_map(short_line));
         if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
@@ -285,26 +292,17 @@ impl Inventory {
 
     /// Refuses a sale that would take a row's lifetime total of sold units beyond `MAX_TOTAL`.
     fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {
-        match parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL) {
-            Some(part) => Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) }),
-            None => Ok(()),
-        }
+        let beyond = parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL);
+        beyond.map_or(Ok(()), |part| Err(out_of_range(self.row_key(part.row))))
     }
 
-    fn check_rows_exist(&self, parts: &[LinePart]) -> Result<(), Refusal> {
-        let gone = parts.iter().filter(|part| self.rows.get(part.row).removed);
-        let rows: Vec<_> = gone.map(|part| self.row_key(part.row)).collect();
-        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
+    /// The keys of the rows of `parts` that pass `test`.
+    fn rows_where(&self, parts: &[LinePart], test: impl Fn(&Row) -> bool) -> Vec<RowKey> {
+        parts.iter().filter(|part| test(self.rows.get(part.row))).map(|part| self.row_key(part.row)).collect()
     }
 
-    /// Refuses to reacquire stock on a retired row, because that makes a new reservation. Model versions 1 and 2 allowed it.
-    fn check_not_retired(&self, parts: &[LinePart]) -> Result<(), Refusal> {
-        if !self.rules().rows_reactivate {
-            return Ok(());
-        }
-        let retired = parts.iter().filter(|part| self.rows.get(part.row).retired);
-        let rows: Vec<_> = retired.map(|part| self.row_key(part.row)).collect();
-        if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
+    pub(super) fn short_line(&self, part: &LinePart, available: i64) -> ShortLine {
+        ShortLine { row: self.row_key(part.row), requested: part.qty, available }
     }
 
     /// The expired `parts` whose rows lack the stock to reserve them again.
@@ -313,8 +311,7 @@ impl Inventory {
         for part in parts {
             let sellable = self.reacquirable(order, part.row, part.qty);
             if sellable < signed(part.qty) {
-                let (row, requested) = (self.row_key(part.row), part.qty);
-                short.push(ShortLine { row, requested, available: sellable });
+                short.push(self.short_line(part, sellable));
             }
         }
         short

@@ -11,9 +11,9 @@ impl Inventory {
     /// Expires overdue holds, oldest first, up to the per-entry limit.
     pub(crate) fn sweep(&mut self, step: &mut Step) {
         for _ in 0..self.config.expiries_per_entry {
+            let is_entry_full = self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY;
             match self.holds.next_due() {
-                _ if self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
-                Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
+                Some((deadline, ix)) if deadline <= self.clock.now && !is_entry_full => self.expire(step, ix),
                 _ => return,
             }
             step.mark_signals();
@@ -35,7 +35,6 @@ impl Inventory {
         }
     }
 
-    /// Expires a hold if it is open and overdue.
     pub(super) fn expire_if_due(&mut self, step: &mut Step, ix: HoldSlot) {
         let hold = self.holds.get(ix);
         if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
@@ -52,14 +51,15 @@ impl Inventory {
             hold.deadline().is_some_and(|deadline| deadline <= self.clock.now),
             "no hold expires early"
         );
-        let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
+        let cause = self.cause_of_hold(ix);
         let open: Vec<(RowSlot, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
             let expiry = (MovementKind::Expired, cause.clone(), HoldKind::Reservation);
             self.unreserve(step, Attribution::default(), row, qty, expiry);
         }
         if order.is_some() {
-            self.clear_confirmed_units(ix, true);
+            let is_expiry = true;
+            self.clear_confirmed_units(ix, is_expiry);
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
@@ -110,10 +110,8 @@ impl Inventory {
 
     /// Refuses a hold id that is already in use.
     pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
-        match self.find_and_expire_hold(step, id) {
-            Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
-            None => Ok(()),
-        }
+        let Some(ix) = self.find_and_expire_hold(step, id) else { return Ok(()) };
+        Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() })
     }
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.

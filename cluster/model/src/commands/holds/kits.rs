@@ -30,8 +30,8 @@ impl Inventory {
         let Some(lines) = basket.fixed.lines else {
             return self.source(terms, basket.sourced, old, allow_partial).map(Some);
         };
-        if !self.catalog.has_kits() || lines.iter().all(|line| self.catalog.components(&line.item).is_none())
-        {
+        let is_kit = |line: &Line| self.catalog.components(&line.item).is_some();
+        if !self.catalog.has_kits() || !lines.iter().any(is_kit) {
             return Ok(None);
         }
         let lines: Vec<SourcedLine> = lines.iter().cloned().map(SourcedLine::from).collect();
@@ -91,6 +91,7 @@ impl Inventory {
         if kits.is_empty() || self.loose_sets_of(hold).is_empty() {
             return;
         }
+        // `most` is the loose sets that the hold's remaining units make, once its real kits are set aside.
         let wanted = kits.iter().map(|(kit, qty)| (kit, *qty));
         let most: BTreeMap<ItemId, u64> =
             self.count_loose_sets(hold, self.kits_of(hold), wanted).into_iter().collect();
@@ -100,6 +101,7 @@ impl Inventory {
         if lowered == known {
             return;
         }
+        // An order stores its loose sets itself, and a cart's are in the recent history.
         let (id, order) = (hold.id, hold.order.and_then(|order| self.orders.find(order)));
         if let Some(order) = order {
             self.change_order_tags(order, |tags| tags.rare.loose_sets = lowered);

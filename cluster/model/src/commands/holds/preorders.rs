@@ -4,7 +4,6 @@
 //! incoming units. When a pre-order ends, its share of a delivery does not pass to holds that expect goods from the shelf.
 
 use super::ending::LinePart;
-use crate::ShortLine;
 use crate::commands::prelude::*;
 use crate::tables::holds::HoldSortKey;
 
@@ -89,6 +88,7 @@ impl Inventory {
         if before == preordered {
             return;
         }
+        // If the command's latest movement is on this row, it can state the change, and no further movement is needed.
         let is_on_row = |record: &Record| record.seq().0 == self.rows.get(row).last_seq;
         if step.records.last().is_some_and(is_on_row) {
             self.set_extra(row, extra);
@@ -142,7 +142,7 @@ impl Inventory {
             map_of(cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))));
         let short_line = |part: &LinePart| {
             let available = *supplied.get(&part.row).filter(|&&units| units < signed(part.qty))?;
-            Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: available.max(0) })
+            Some(self.short_line(part, available.max(0)))
         };
         let lines =
             Vec::from_iter(self.parts(ix, lines, |line| line.reserved)?.iter().filter_map(short_line));
@@ -160,6 +160,7 @@ impl Inventory {
             // This includes a pre-order from before model version 8, or from before the event window.
             _ => row.on_hand(),
         };
+        // At most `preordered` units of the whole row wait, so the rest of the line is there in any case.
         (in_turn + signed(backorders)).max(signed(line.reserved) - signed(preordered))
     }
 }

@@ -22,6 +22,7 @@ impl<'a> Handler<'a> for Release<'a> {
         self.part.check(cx.has_key)
     }
 
+    /// A cart that has expired or been replaced counts as released, because its stock is free too.
     fn retry(&self, state: &Inventory, _: &Step, cx: &Context<'_>) -> Retry {
         state.retry_of_ending(cx.hold(self.hold)?, &self.part, |kind, end| {
             kind != HoldKind::Block && end != EndedBy::Confirm

@@ -30,13 +30,11 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
         state.check_is_cart(ix)?;
         state.check_open(ix)?;
         let launches = state.plan_launches(step, (Some(ix), None), (&[], lines), terms, Excess::Refuse)?;
-        let bound = state.source(terms, lines, Some(ix), false)?;
+        let allow_partial = false;
+        let bound = state.source(terms, lines, Some(ix), allow_partial)?;
         // An emptied cart keeps its id and its deadline.
-        let merged = if lines.is_empty() && state.rules().carts_can_be_empty {
-            LineVec::new()
-        } else {
-            merge_lines(&bound)?
-        };
+        let is_emptied = lines.is_empty() && state.rules().carts_can_be_empty;
+        let merged = if is_emptied { LineVec::new() } else { merge_lines(&bound)? };
         if state.reserves_exactly(ix, &merged) {
             // No stock moves, but the same units may form other kits, count differently for a launch, or be forced.
             let has_other_kits = state.names_other_kits(ix, lines);
@@ -56,7 +54,7 @@ impl<'a> Handler<'a> for ReplaceHoldLines<'a> {
         let mut claims = state.claims(&merged, Some(ix))?;
         // Lines with confirmed or released units stay in the hold, and count against the limit too.
         state.check_hold_limits(state.with_history(ix, &claims)?.len(), None)?;
-        state.grant(step, terms, &mut claims, false)?;
+        state.grant(step, terms, &mut claims, allow_partial)?;
         let new_lines = state.with_history(ix, &claims)?;
         state.rebook(step, cx.by, ix, &claims);
         let last_seq = state.clock.last_seq.0;
@@ -78,8 +76,7 @@ impl Inventory {
     fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: HoldSlot, claims: &[Claim]) {
         let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
         let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
-        let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
-        let mut to_reserve: BTreeMap<RowSlot, u64> = map_of(wanted());
+        let mut to_reserve = map_of(claims.iter().map(Claim::line).map(|line| (line.row, line.reserved)));
         let open: Vec<(RowSlot, u64)> = self.holds.get(ix).reserved_lines().collect();
         for (row, had) in open {
             let kept = to_reserve.get(&row).copied().filter(|&qty| qty <= had).unwrap_or(0);
@@ -105,10 +102,7 @@ impl Inventory {
         open.len() == lines.len() && lines.iter().all(|merged| reserved(merged) == Some(merged.qty))
     }
 
-    /// The lines of `claims`, combined with the units that hold `old` has confirmed or released.
-    ///
-    /// # Errors
-    /// If a combined line would exceed [`MAX_TOTAL`].
+    /// The lines of `claims`, plus the units that hold `old` has confirmed or released. Refuses a line beyond [`MAX_TOTAL`].
     pub(crate) fn with_history(&self, old: HoldSlot, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
         let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
         let positions: BTreeMap<RowSlot, usize> =
@@ -120,12 +114,8 @@ impl Inventory {
                     return Err(out_of_range(self.row_key(past.row)));
                 }
                 Some(line) => {
-                    *line = HoldLine {
-                        requested: line.requested + ended,
-                        granted: line.granted + ended,
-                        reserved: line.reserved,
-                        ..past
-                    }
+                    (line.requested, line.granted) = (line.requested + ended, line.granted + ended);
+                    (line.confirmed, line.released) = (past.confirmed, past.released);
                 }
                 None if ended > 0 => {
                     lines.push(HoldLine { requested: ended, granted: ended, reserved: 0, ..past });

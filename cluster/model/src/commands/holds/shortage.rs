@@ -30,11 +30,8 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::PaidForGoodsThatAreGone) {
             return false;
         }
-        self.is_checked(ix)
-            && (self.catalog.has_stop_sales()
-                || hold
-                    .reserved_lines()
-                    .any(|(row, _)| self.rows.get(row).available < 0 || self.is_in_closed_store(row)))
+        let is_doubtful = |(row, _)| self.rows.get(row).available < 0 || self.is_in_closed_store(row);
+        self.is_checked(ix) && (self.catalog.has_stop_sales() || hold.reserved_lines().any(is_doubtful))
     }
 
     /// Whether a row's store is closed, which makes its lines short from model version 11 on.
@@ -88,6 +85,7 @@ impl Inventory {
             let cover = on_shelf + signed(extra.preordered);
             return row.is_oversold(extra.preordered).then(|| cover.max(0).unsigned_abs());
         }
+        // `waiting` is the committed units of pre-orders. Up to `preordered` of them come from deliveries, and leave the shelf to others.
         let waiting = self.holds.waiting.on(ix).committed;
         let cover = if accepts_incoming {
             // The other committed orders take only what the shelf has.

@@ -2,7 +2,6 @@
 
 use super::basket::Part;
 use super::ending::LinePart;
-use crate::ShortLine;
 use crate::commands::prelude::*;
 
 pub struct Unblock<'a> {
@@ -88,10 +87,7 @@ impl Inventory {
             let row = self.revive_row_if_removed(step, by, part.row);
             self.book(step, by, row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
         }
-        self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
-            line.reserved -= qty;
-            line.confirmed += qty;
-        });
+        self.settle_as_confirmed(ix, &parts);
         Ok(Success::applied(ix))
     }
 
@@ -99,13 +95,9 @@ impl Inventory {
     fn check_on_hand(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
             let available = self.rows.get(part.row).on_hand();
-            (available < signed(part.qty)).then(|| ShortLine {
-                row: self.row_key(part.row),
-                requested: part.qty,
-                available,
-            })
+            (available < signed(part.qty)).then(|| self.short_line(part, available))
         };
-        let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
+        let lines: Vec<_> = parts.iter().filter_map(short_line).collect();
         if lines.is_empty() { Ok(()) } else { Err(Refusal::WriteOffBelowZero { lines, omitted: 0 }) }
     }
 }

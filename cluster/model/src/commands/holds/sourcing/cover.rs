@@ -39,6 +39,7 @@ impl Plan<'_> {
     /// Steps 1 and 2: binds every demand that a single store can supply.
     pub(super) fn cover(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
         self.cover_from_used(inventory)?;
+        // Without a budget, one window has all stores. With one, a window has as many as `WINDOW_PAIRS` allows for the unbound demands.
         let (mut start, all) = (0, self.candidates.len());
         while start < all
             && let weight @ 1.. = self.unbound().map(Demand::weight).sum::<usize>()
@@ -64,6 +65,7 @@ impl Plan<'_> {
             if penalty == Penalty::NONE && waiting.is_empty() {
                 self.bind_whole(candidate);
             } else {
+                // Stores that cover equally many demands sort together, at the position of the first of them.
                 let first = *first_by_count.entry(self.covered(candidate).count()).or_insert(candidate);
                 waiting.push((first, penalty, candidate));
             }

@@ -180,6 +180,7 @@ impl Inventory {
         allow_partial: bool,
     ) -> Result<Vec<Line>, Refusal> {
         plan.own = old.map_or_default(|old| self.holds.get(old).reserved_lines().collect());
+        // Lines that name a store take their units first. A partial hold is not refused for those that are short.
         let mut short =
             if fixed.is_empty() { Vec::new() } else { self.take_fixed(plan, &merge_lines(fixed)?, old)? };
         if allow_partial {
@@ -188,12 +189,14 @@ impl Inventory {
         if let Some(order) = old.filter(|_| plan.is_ranked).and_then(|old| self.order_with_hold(old)) {
             plan.bind_picked(self, order)?;
         }
+        // Steps 1 and 2 run on the live stores, and then again with the silent ones.
         plan.cover(self)?;
         plan.shortfall.uncovered = plan.unbound().count();
         if self.monitors.has_silent() {
             plan.covering = SHELF;
             plan.cover(self)?;
         }
+        // Step 3.
         let mut parts = 0;
         for (demand, offers) in plan.unbound_offers() {
             short.extend(plan.bind_rest(self, demand, &offers, allow_partial));
@@ -254,6 +257,7 @@ impl Inventory {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
         let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(terms, ix));
         let limit = row.backorder_limit.get();
+        // What each kind of supply may take beyond the shelf. Before model version 7, every kind includes the backorder limit.
         let beyond_shelf =
             if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
         let takes_no_more = row.retired || self.is_off_sale(ix) || (is_silent && terms.live_only);
@@ -303,6 +307,7 @@ impl<'a> Plan<'a> {
         old: Option<HoldSlot>,
         may_narrow: bool,
     ) -> Result<Self, Refusal> {
+        // Merge the lines into one demand for each item and source. `members` has the stores of each distinct source.
         let mut demands: Vec<Demand<'a>> = Vec::with_capacity(lines.len());
         let mut members: Vec<&'a [StoreId]> = Vec::new();
         let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
@@ -342,6 +347,7 @@ impl<'a> Plan<'a> {
                 return Err(Refusal::QuantityOutOfRange { row: None });
             }
         }
+        // Refuse a command whose unavoidable work exceeds the limit. With windows, that is only one look at each store.
         let limit = inventory.caps().sourcing_pairs;
         let mut unavoidable = pairs;
         if inventory.rules().large_chains {
@@ -357,16 +363,13 @@ impl<'a> Plan<'a> {
         priority.sort_by_key(|&demand| members[demands[demand].group].len());
         // The windows and the refusal of a search with a budget depend on all stores.
         let budget = (pairs > limit).then_some(limit);
-        let narrowed = (may_narrow && budget.is_none() && named_groups.len() == members.len())
-            .then(|| inventory.narrow(terms, old, &mut demands, &named_groups));
+        let can_narrow = may_narrow && budget.is_none() && named_groups.len() == members.len();
+        let narrowed = can_narrow.then(|| inventory.narrow(terms, old, &mut demands, &named_groups));
         let everywhere = || members.iter().map(|stores| stores.iter().collect()).collect();
         let (stores, groups) = rank_stores(narrowed.flatten().unwrap_or_else(everywhere));
-        let candidates = stores
-            .into_iter()
-            .map(|store| Candidate { store, is_used: false, is_silent: false, offers: None })
-            .collect();
+        let unused = |store| Candidate { store, is_used: false, is_silent: false, offers: None };
+        let candidates = stores.into_iter().map(unused).collect();
         let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
-        let (own, taken, kit_rows) = Default::default();
         let early = inventory.early_hand_overs(terms.order.map(|(order, _)| order), terms.reference);
         let is_ranked = inventory.extras.has_ranking_buffers()
             || demands.iter().any(|demand| demand.strategy != Strategy::Ordered);
@@ -375,15 +378,15 @@ impl<'a> Plan<'a> {
             priority,
             candidates,
             groups,
-            own,
-            taken,
+            own: BTreeMap::new(),
+            taken: BTreeMap::new(),
             early,
             pairs,
             budget,
             terms,
             covering: LIVE,
             stock,
-            kit_rows,
+            kit_rows: BTreeMap::new(),
             is_ranked,
             departs_from_order: Cell::new(false),
             shortfall: Shortfall { is_unfinished: true, ..Shortfall::default() },

@@ -21,15 +21,15 @@ impl Inventory {
         demands: &mut [Demand<'_>],
         groups: &[&'a Group],
     ) -> Option<Vec<Vec<&'a StoreId>>> {
+        // Narrowing pays only if it leaves at most this many stores to examine.
         let most = groups.iter().map(|group| group.stores.len()).sum::<usize>() / NARROWING_RATIO;
         let freed = self.freed_stores(terms, old, most)?;
         let (mut offering, mut is_scarce) = (StoreSet::default(), true);
         for demand in demands {
             let item = demand.kit.as_ref().map_or(demand.item_number, |kit| self.scarcest_component(kit));
             demand.is_sold_out = true;
-            for stores in
-                item.and_then(|item| freed.get(&item)).into_iter().chain([self.rows.supply().stores(item)])
-            {
+            let freed_stores = item.and_then(|item| freed.get(&item));
+            for stores in freed_stores.into_iter().chain([self.rows.supply().stores(item)]) {
                 demand.is_sold_out &= self.group_positions_in(groups[demand.group], stores).next().is_none();
                 is_scarce &= stores.len() <= most;
                 if is_scarce {

@@ -50,6 +50,7 @@ impl Plan<'_> {
             if is_sold_out || !bound.is_empty() {
                 continue;
             }
+            // With several groups, only the stores of this demand's group are examined. Their list is built once for each group.
             let stores = if self.groups.len() == 1 {
                 &stores
             } else {
@@ -118,6 +119,7 @@ impl Plan<'_> {
             inventory.rows.supply().stores(Some(known.item)).contains(known.store),
             known.has_supply()
         );
+        // A retired row offers only the units that the replaced hold has there.
         if own == 0 && known.retired {
             return None;
         }

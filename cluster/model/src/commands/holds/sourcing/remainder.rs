@@ -46,7 +46,9 @@ impl Plan<'_> {
             if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
         self.shortfall.missing_units =
             self.shortfall.missing_units.saturating_add(requested.saturating_sub(available));
-        if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
+        // A partial hold needs a row to record the line on, and cannot take part of one kit.
+        let can_bind_partly = allow_partial && !offers.is_empty() && !(is_kit && available == 0);
+        if available < requested && !can_bind_partly {
             let (source, item) = (source.clone(), item.clone());
             let available = signed(available);
             return Some(UnsourcedLine { source, item, requested, available, launch: None });
