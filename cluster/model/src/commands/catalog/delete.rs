@@ -49,11 +49,8 @@ impl<'a> Handler<'a> for DeleteItem<'a> {
             blank.tagged.change_cost(state.clock.utc().0, None);
             blank.tagged.unit = old.unit.clone().filter(|_| blank.tagged.has_cost_history());
         }
-        if is_deleted {
-            state.store_entry(item, Err(&blank.tagged), self.is_correction);
-        } else {
-            state.set_catalog_entry(&blank, self.is_correction);
-        }
+        let content = if is_deleted { Err(&blank.tagged) } else { Ok(&blank) };
+        state.store_entry(item, content, self.is_correction);
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 }

@@ -32,7 +32,7 @@ impl<'a> Handler<'a> for EndLaunch<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let mut entry = state.entry_for_restriction(self.item)?;
         if let Some(launch) = entry.tagged.launch.take() {
-            state.set_catalog_entry(&entry, false);
+            state.set_catalog_entry(&entry);
             launch.ids().for_each(|id| state.queue_launch_cleanup(id));
         }
         Ok(Success::applied(OutcomeRef::Ticked))

@@ -25,10 +25,14 @@ impl Inventory {
     pub(super) fn entry_for_restriction(&self, named: &ItemId) -> Result<CatalogItem, CatalogRefusal> {
         let item = self.final_id(named);
         let entry = self.entry_or_blank(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
-        if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {
-            return Err(CatalogRefusal::Full);
-        }
+        self.check_catalog_space(item)?;
         Ok(entry)
+    }
+
+    /// Refuses an item that needs a new slot in a full catalog.
+    pub(super) fn check_catalog_space(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
+        let is_full = self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none();
+        if is_full { Err(CatalogRefusal::Full) } else { Ok(()) }
     }
 
     /// An item's entry, or a blank one if it has only rows.
@@ -49,12 +53,14 @@ impl Inventory {
         }
     }
 
-    /// Stores an entry. With `is_correction`, the change also applies to late events from before it: see [`Self::supersede`].
-    pub(crate) fn set_catalog_entry(&mut self, entry: &CatalogItem, is_correction: bool) {
+    /// Stores a change that applies from now on. Late events from before it still see the earlier codes and components.
+    pub(crate) fn set_catalog_entry(&mut self, entry: &CatalogItem) {
+        let is_correction = false;
         self.store_entry(&entry.item, Ok(entry), is_correction);
     }
 
     /// Stores an entry (`Ok`), or deletes it and keeps only its cost history (`Err`). A real change gives it a new catalog revision.
+    /// With `is_correction`, the change also applies to late events from before it: see [`Self::supersede`].
     pub(super) fn store_entry(&mut self, id: &ItemId, item: EntryContent<'_>, is_correction: bool) {
         if self.rules().dated_catalog {
             self.supersede(id, item.ok(), is_correction);
@@ -88,12 +94,9 @@ impl Inventory {
             let has_policy = row.policy() != Policy::default() || self.extras.get(ix).low_stock_at > Some(0);
             row.on_hand() != 0 || has_policy || self.has_open_claims(ix)
         };
-        if !reads_the_same
-            && (self.catalog.is_component(item) || self.item_slots(item).iter().any(has_quantities))
-        {
-            return Err(CatalogRefusal::UnitInUse(item.clone()));
-        }
-        Ok(())
+        let is_in_use =
+            || self.catalog.is_component(item) || self.item_slots(item).iter().any(has_quantities);
+        if !reads_the_same && is_in_use() { Err(CatalogRefusal::UnitInUse(item.clone())) } else { Ok(()) }
     }
 
     /// Saves the codes and kit components that `new` takes from the entry of `id`, so that a late event resolves as of its own time. A

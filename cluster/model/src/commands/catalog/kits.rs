@@ -27,11 +27,8 @@ impl Inventory {
 
     /// Whether an event's quantity counts scanned labels or units: as the sender `stated`, or else by the `usual` rule for its kind.
     pub(crate) fn qty_rule(&self, stated: Option<QtyCounts>, usual: QtyRule) -> QtyRule {
-        if self.rules().ambiguous_labels_refused {
-            stated.map_or(usual, QtyRule::Stated)
-        } else {
-            QtyRule::Till
-        }
+        let rule = stated.map_or(usual, QtyRule::Stated);
+        if self.rules().ambiguous_labels_refused { rule } else { QtyRule::Till }
     }
 
     /// Converts the `stated` quantity of a scan to units of its item. An untracked item moves no stock, so its conversion may fail.
@@ -41,12 +38,9 @@ impl Inventory {
         stated: u64,
         rule: QtyRule,
     ) -> Result<(ItemId, u64), Refusal> {
-        let units = if self.catalog.tags(self.final_id(&found.item)).untracked {
-            found.units_by(stated, rule).unwrap_or(stated)
-        } else {
-            found.units_by(stated, rule)?
-        };
-        Ok((found.item, units))
+        let is_untracked = self.catalog.tags(self.final_id(&found.item)).untracked;
+        let units = found.units_by(stated, rule);
+        Ok((found.item, if is_untracked { units.unwrap_or(stated) } else { units? }))
     }
 
     /// The components that kit `item` had in order `ix`, or `None` if it was not ordered as a kit. If the order has not recorded them, this
@@ -66,6 +60,7 @@ impl Inventory {
             lines().any(|line| line.granted >= qty && self.items.text(self.rows.get(line.row).item) == item)
         };
         let mut known = placed.into_iter().chain(past.iter().rev().map(|(_, parts)| parts));
+        // An order that has a line of `item` itself bought it as a plain item.
         known
             .find(|parts| parts.iter().all(|(part, per)| has(part, per.get())))
             .or(self.kit_as_of(item, at))
@@ -80,12 +75,9 @@ impl Inventory {
         let mut stocked = Vec::new();
         for Line { store, item, qty } in lines {
             let item = self.stocked_as(&store, &item);
-            let parts = components_of(&item, self.catalog.components(&item), qty.get())?;
-            stocked.extend(parts.into_iter().map(|(item, qty)| Line {
-                store: store.clone(),
-                item: self.stocked_as(&store, &item),
-                qty,
-            }));
+            for (part, qty) in components_of(&item, self.catalog.components(&item), qty.get())? {
+                stocked.push(Line { store: store.clone(), item: self.stocked_as(&store, &part), qty });
+            }
         }
         Ok(stocked)
     }
@@ -98,15 +90,11 @@ impl Inventory {
         goods: Vec<(ItemId, Quantity)>,
         for_document: bool,
     ) -> Vec<(ItemId, Quantity)> {
-        let moves = |item: &ItemId| {
+        let is_tracked = |(item, _): &(ItemId, Quantity)| {
             !self.catalog.tags(item).untracked
                 || (for_document && self.find_row(store, item).is_some_and(|ix| self.has_open_claims(ix)))
         };
-        goods
-            .into_iter()
-            .map(|(item, qty)| (self.stocked_as(store, &item), qty))
-            .filter(|(item, _)| moves(item))
-            .collect()
+        goods.into_iter().map(|(item, qty)| (self.stocked_as(store, &item), qty)).filter(is_tracked).collect()
     }
 
     /// Whether a row has units that are reserved or in transit.

@@ -3,8 +3,8 @@
 use crate::admission::work::{CODE, DATED_COST, PAIR};
 use crate::commands::prelude::*;
 use crate::{
-    CatalogItem, CatalogRefusal, ItemDetails, ItemPatch, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS,
-    MAX_ITEM_PARTS, RunChange, Unit,
+    CatalogItem, CatalogRefusal, ItemDetails, ItemPatch, MAX_CATALOG_CODE_BYTES, MAX_ITEM_PARTS, RunChange,
+    Unit,
 };
 
 /// A field that is `None` stays unchanged.
@@ -53,6 +53,7 @@ impl<'a> Handler<'a> for PutItem<'a> {
 
     fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
         let Ok(entry) = self.result(state) else { return Ok(None) };
+        // A correction is never a retry, because it erases the entry's history even if the entry stays the same.
         let is_reached = !self.is_correction && state.catalog.get(&entry.item).as_ref() == Some(&entry);
         retry_if(is_reached, Outcome::CatalogItem(Box::new(entry)), 0)
     }
@@ -71,7 +72,7 @@ impl<'a> Handler<'a> for PutItem<'a> {
         if !self.keep_quantities {
             state.check_unit_change(&entry.item, entry.tagged.unit.as_ref())?;
         }
-        state.set_catalog_entry(&entry, self.is_correction);
+        state.store_entry(&entry.item, Ok(&entry), self.is_correction);
         Ok(Success::applied(Outcome::CatalogItem(Box::new(entry))))
     }
 }
@@ -120,9 +121,7 @@ impl Inventory {
         if entry.tagged.unit.as_ref().is_some_and(|unit| !unit.is_valid()) {
             return Err(CatalogRefusal::InvalidUnit);
         }
-        if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {
-            return Err(CatalogRefusal::Full);
-        }
+        self.check_catalog_space(item)?;
         let mut keys = BTreeSet::new();
         for (code, _) in codes {
             if !keys.insert(code.key()) {

@@ -30,11 +30,12 @@ impl<'a> Handler<'a> for SetLaunch<'a> {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let mut entry = state.entry_for_restriction(self.item)?;
+        // A new launch takes the next catalog revision as its id. An existing one keeps its id, and with it its counters.
         let id = state.catalog.revisions.latest() + 1;
         let new = Launch { id, since: state.clock.last_seq, ..Launch::default() };
         let launch = entry.tagged.launch.get_or_insert_with(|| Box::new(new));
         (launch.starts_at, launch.limit_per_owner) = (self.starts_at, self.limit_per_owner);
-        state.set_catalog_entry(&entry, false);
+        state.set_catalog_entry(&entry);
         Ok(Success::applied(OutcomeRef::Ticked))
     }
 }

@@ -46,7 +46,7 @@ impl<'a> Handler<'a> for SetStopSale<'a> {
             Box::new(StopSale { reason: Some(reason.clone()), ..stop })
         });
         if entry.tagged.stop_sale != old {
-            state.set_catalog_entry(&entry, false);
+            state.set_catalog_entry(&entry);
             state.copy_stop_sale_to_rows(step, cx.by, &item);
         }
         Ok(Success::applied(OutcomeRef::Ticked))

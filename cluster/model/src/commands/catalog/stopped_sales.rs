@@ -1,8 +1,8 @@
 //! Raises a notice when a store reports the sale of an item whose sale is stopped.
 
-use crate::commands::booking::notices::notice_cause;
+use crate::commands::booking::notices::item_notice_cause;
 use crate::commands::prelude::*;
-use crate::{ItemRef, LetterCause, Movement, notice_id};
+use crate::{ItemRef, Movement, notice_id};
 
 /// The cause of the notice for a sale that was reported in spite of a stop-sale.
 pub const STOPPED_ITEM_SOLD: &str = "stopped_item_sold";
@@ -23,8 +23,7 @@ impl Inventory {
     ) {
         let sales = step.records[first..].iter().filter_map(Record::movement);
         let kits = self.stopped_kits_among(sales.clone());
-        let of_rows = sales.filter_map(|sale| self.notice_of_movement(sale, &kits));
-        let mut notices = Vec::from_iter(of_rows);
+        let mut notices = Vec::from_iter(sales.filter_map(|sale| self.notice_of_movement(sale, &kits)));
         // A kit and an untracked item have no row.
         if notices.is_empty()
             && let Some((store, named, at)) = reported
@@ -86,7 +85,7 @@ impl Inventory {
             self.clock.last_seq
         );
         let id = notice_id(STOPPED_ITEM_SOLD, &format!("{store}\n{item}\n{}", since.0));
-        let cause = LetterCause { item: Some(item.clone()), ..notice_cause(STOPPED_ITEM_SOLD) };
+        let cause = item_notice_cause(STOPPED_ITEM_SOLD, item);
         Some(Notice::raise(id, store.clone(), cause, reason, body))
     }
 }

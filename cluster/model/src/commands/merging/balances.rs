@@ -76,15 +76,15 @@ impl Inventory {
             Some(CountTime::Stated(_)) => None,
             None => is_untouched(target_row).then_some(Seq(target_row.last_seq)),
         };
-        if count
-            .is_some_and(|count| self.timeline.of_row(old).newest_stated > Some(count.utc(self.clock.utc())))
-        {
+        let newest_change = self.timeline.of_row(old).newest_stated;
+        if count.is_some_and(|count| newest_change > Some(count.utc(self.clock.utc()))) {
             return false;
         }
         if let Some(seq) = baseline_seq {
             if Seq(old_row.last_seq) <= seq {
                 return true;
             }
+            // Dated changes since the baseline must net to 0. If the timeline cannot tell, that counts as doubt.
             if !matches!(self.timeline.stated_since(old, seq, UtcMillis(i64::MAX)), Ok(0)) {
                 return false;
             }
@@ -92,9 +92,8 @@ impl Inventory {
         // The later movements may only be reservations, or the count with which an import has emptied the row.
         let has_never_traded = old_row.sold.get() == 0 && old_row.net_changes() == 0;
         let is_emptied = old_row.on_hand() == 0 && old_row.counted < 0;
-        has_never_traded
-            || is_emptied
-            || old_row.on_hand() == signed(target_row.opening.get()) + target_row.counted
+        let baseline_units = signed(target_row.opening.get()) + target_row.counted;
+        has_never_traded || is_emptied || old_row.on_hand() == baseline_units
     }
 }
 

@@ -49,6 +49,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
         let if_version = if_version.filter(|_| state.merged_into(&merge.item).is_none());
         state.check_entry_version(&merge.item, if_version)?;
         state.check_not_being_counted(&alias.item, &target.item)?;
+        // Move whole rows until the step reaches its limit on stores or on records.
         let (mut records, mut receipts) = (0, Vec::new());
         for planned in state.plan_rows(merge)?.iter().take(merge.max_stores.max(1).into()) {
             records += planned.weight;
@@ -70,7 +71,7 @@ impl<'a> Handler<'a> for MergeItem<'a> {
             state.queue_launch_cleanup(launch.id);
         }
         for entry in [alias, target] {
-            state.set_catalog_entry(&entry, false);
+            state.set_catalog_entry(&entry);
         }
         if state.catalog.has_stop_sales() {
             state.copy_stop_sale_to_rows(step, cx.by, &merge.into);
@@ -91,6 +92,7 @@ impl Inventory {
         if item == into {
             return Err(MergeRefusal::SameItem.into());
         }
+        // A new merge refuses a target that is an alias. A resumed one follows it, because it may have been merged in the meantime.
         let is_resumed = self.merged_into(item) == Some(into);
         let target = self.follow_aliases(into, |_| !is_resumed);
         for id in [item, target] {
@@ -117,6 +119,7 @@ impl Inventory {
         if alias.codes.len() + target.codes.len() > MAX_ITEM_PARTS {
             return Err(CatalogRefusal::TooLarge.into());
         }
+        // Only the first step gives the target the launch and the other settings of the alias.
         if !is_resumed {
             if let (Some(kept), Some(other)) = (&mut target.tagged.launch, &alias.tagged.launch)
                 && kept.id != other.id
@@ -152,7 +155,7 @@ impl Inventory {
             let qty: u64 = replaced.map(|(_, qty)| qty.get()).sum();
             kit.components
                 .push((into.clone(), Quantity::new(qty.min(MAX_TOTAL)).expect("the kit has the item")));
-            self.set_catalog_entry(&kit, false);
+            self.set_catalog_entry(&kit);
         }
     }
 }

@@ -42,20 +42,17 @@ impl Inventory {
         let target = RowKey { item: self.stocked_as(&store, &merge.into), store };
         let slot = self.row_slot(&target.store, &target.item);
         let live = slot.and_then(|slot| self.live_row(slot));
-        let balances = live
-            .map(|new| {
-                let balances =
-                    merge.balances.and_then(|requested| self.balances_for(requested, old.slot(), new.slot()));
-                balances.ok_or_else(|| MergeRefusal::BothRows(target.store.clone()))
-            })
-            .transpose()?;
+        // If the store has rows of both items, the request must say what becomes of the two balances.
+        let balances = live.and_then(|new| self.balances_for(merge.balances?, old.slot(), new.slot()));
+        if live.is_some() && balances.is_none() {
+            return Err(MergeRefusal::BothRows(target.store).into());
+        }
 
         let rows = live.into_iter().chain([old]).map(|row| self.rows.get(row.slot()));
         let extent: u64 =
             rows.map(|row| row.on_hand().unsigned_abs() + row.reserved + row.adjusted.unsigned_abs()).sum();
-        if extent > MAX_TOTAL
-            || slot.is_some_and(|new| holds.iter().any(|&ix| !self.can_repoint(ix, old.slot(), new)))
-        {
+        let overflows_a_line = |new| holds.iter().any(|&ix| !self.can_repoint(ix, old.slot(), new));
+        if extent > MAX_TOTAL || slot.is_some_and(overflows_a_line) {
             return Err(out_of_range(target));
         }
         let transfers = Vec::from_iter(self.open_transfers_on(old.slot()));

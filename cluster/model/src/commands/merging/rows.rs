@@ -25,6 +25,7 @@ impl Inventory {
         for row in [Some(old), self.find_live_row(&store, &target.item)].into_iter().flatten() {
             self.materialise_latest(step, row);
         }
+        // Book the stock out of the old row.
         let on_hand = self.rows.get(old.slot()).on_hand();
         let first_crossing = step.crossings.len();
         let mut preordered = self.extras.get(old.slot()).preordered;
@@ -36,6 +37,7 @@ impl Inventory {
             self.find_row(&store, &target.item).is_some(),
             "the plan has decided what becomes of two balances"
         );
+        // Move the holds and transfers, and then book the stock in.
         let existing = self.find_live_row(&store, &target.item);
         let new = existing.unwrap_or_else(|| self.create_successor(step, by, old, target));
         preordered += self.extras.get(new.slot()).preordered;
@@ -69,7 +71,7 @@ impl Inventory {
         };
         self.recent_mut().merges().set((&store, &item), merged);
         self.remember_merged_row(old.slot(), new.slot());
-        self.retire_row(step, by, old, true).expect("the row is empty");
+        self.retire_and_remove_row(step, by, old).expect("the row is empty");
         // Drop the old row's stock signals, because the item has been merged, not sold out.
         let number = self.rows.get(old.slot()).number;
         step.crossings.extract_if(first_crossing.., |crossing| crossing.row == number).for_each(drop);

@@ -27,30 +27,30 @@ impl<'a> Handler<'a> for Adjust<'a> {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         state.check_store(self.row.store, Some(self.row.item))?;
-        let ix = state.known_row(self.row)?;
-        state.check_version(ix.slot(), self.expected_version)?;
+        let row = state.known_row(self.row)?;
+        let ix = row.slot();
+        state.check_version(ix, self.expected_version)?;
         let by = cx.by.with_note(self.reason, self.reference);
         let delta = self.delta;
         let fits = |row: &Row| delta > 0 || row.available.saturating_add(delta) >= 0;
         // A decision cannot take `available` below 0, but it may use the units of overdue holds by expiring them.
-        if !cx.timing.is_fact() && !fits(state.rows.get(ix.slot())) {
-            let available =
-                state.rows.get(ix.slot()).available.saturating_add_unsigned(state.due_on(ix.slot()));
+        if !cx.timing.is_fact() && !fits(state.rows.get(ix)) {
+            let available = state.rows.get(ix).available.saturating_add_unsigned(state.due_on(ix));
             if available.saturating_add(delta) < 0 {
                 return Err(Refusal::BelowZero { available, delta });
             }
             // Expiring holds increments the row's version, which is why `expected_version` was checked first.
-            state.expire_due_on(step, ix.slot(), fits);
+            state.expire_due_on(step, ix, fits);
         }
-        state.check_bookable(ix.slot(), MovementKind::Adjusted, delta)?;
+        state.check_bookable(ix, MovementKind::Adjusted, delta)?;
         if delta > 0 && state.rules().filed_reports {
-            step.arrival_changes.push((ix.slot(), ArrivalChange::Gain { record: step.records.len() }));
+            step.arrival_changes.push((ix, ArrivalChange::Gain { record: step.records.len() }));
         }
-        state.book(step, by, ix, (MovementKind::Adjusted, delta, Cause::Row));
+        state.book(step, by, row, (MovementKind::Adjusted, delta, Cause::Row));
         debug_assert!(
-            cx.timing.is_fact() || delta > 0 || state.rows.get(ix.slot()).available >= 0,
+            cx.timing.is_fact() || delta > 0 || state.rows.get(ix).available >= 0,
             "only a fact removes more than is available"
         );
-        Ok(Success::applied(ix.slot()))
+        Ok(Success::applied(ix))
     }
 }

@@ -78,7 +78,8 @@ impl Inventory {
         request: &AgreedRows,
         known: Option<AgreementPlace>,
     ) -> bool {
-        if u64::from(u32::from(ix)) >= self.rows.slot_count() {
+        // The slot comes from the request, so it may not exist.
+        if u64::from(ix) >= self.rows.slot_count() {
             return false;
         }
         let row = self.rows.get(ix);

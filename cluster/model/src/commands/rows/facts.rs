@@ -20,6 +20,12 @@ pub enum Placement {
     Superseded,
 }
 
+/// The kind of movement, and the change of on hand, for a sale of `qty` units, or for a receipt if `receipt_kind` is set.
+fn sale_or_receipt(qty: Quantity, receipt_kind: Option<ReceiptKind>) -> (MovementKind, i64) {
+    let qty = signed(qty.get());
+    if receipt_kind.is_some() { (MovementKind::Received, qty) } else { (MovementKind::Sold, -qty) }
+}
+
 impl Inventory {
     /// Applies a reported count. It resolves the code or alias to a row, creates a missing row if the rules allow it, and books the count.
     pub(crate) fn report_count(
@@ -33,6 +39,7 @@ impl Inventory {
         let store = fact.store;
         let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
         let (item, counted) = self.units_of(self.counted_item(fact), counted, rule)?;
+        // A count from before a merge of two balances saw only one of them.
         if let Some(CountLookup::Past(past)) = fact.lookup
             && self.balance_merge_after(store, &item, Some(past.time)).is_some()
         {
@@ -88,19 +95,15 @@ impl Inventory {
     ) -> Result<(), Refusal> {
         let is_counted = self.check_change(ix.slot(), fact, qty, receipt_kind)?;
         let occurred_at = self.stated_time(fact);
-        let qty = qty.get();
-        let (kind, delta) = match receipt_kind {
-            None => (MovementKind::Sold, -signed(qty)),
-            Some(_) => (MovementKind::Received, signed(qty)),
-        };
+        let (kind, delta) = sale_or_receipt(qty, receipt_kind);
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
         let before = self.rows.get(ix.slot()).on_hand();
-        self.book(step, by, ix, (kind, signed(qty), cause));
+        self.book(step, by, ix, (kind, signed(qty.get()), cause));
         if let Some(time) = occurred_at {
             self.add_change_to_timeline(ix.slot(), self.clock.last_seq, time, delta);
-        }
-        if let Some(time) = occurred_at.filter(|_| is_counted) {
-            self.cancel_already_counted(step, by, ix, delta, time);
+            if is_counted {
+                self.cancel_already_counted(step, by, ix, delta, time);
+            }
         }
         debug_assert_eq!(
             self.rows.get(ix.slot()).on_hand() - before,
@@ -118,12 +121,8 @@ impl Inventory {
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
     ) -> Result<bool, Refusal> {
-        let (row, qty) = (self.rows.get(ix), qty.get());
-        let (delta, total) = match receipt_kind {
-            None => (-signed(qty), row.sold.get() + qty),
-            Some(_) => (signed(qty), row.received.get() + qty),
-        };
-        self.check_overflow(ix, delta, total)?;
+        let (kind, delta) = sale_or_receipt(qty, receipt_kind);
+        self.check_bookable(ix, kind, signed(qty.get()))?;
         let is_counted = self.stated_time(fact).is_some_and(|time| {
             self.latest_count_of(ix, fact.item).is_some_and(|count| time <= count.utc(self.clock.utc()))
         });
@@ -131,7 +130,8 @@ impl Inventory {
         let is_counted = is_counted
             && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
         if is_counted {
-            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
+            // The correction leaves the balances as they were, so only the total of counted units can overflow.
+            self.check_overflow(ix, 0, (self.rows.get(ix).counted - delta).unsigned_abs())?;
         }
         Ok(is_counted)
     }
@@ -147,6 +147,7 @@ impl Inventory {
         counted: u64,
         as_of_seq: Option<Seq>,
     ) -> Result<(), Refusal> {
+        // Place the count in the row's history. `stated_time` is kept on its movement even if the count is superseded.
         let mut stated_time = None;
         let (placement, occurred_at) = match self.past_count(fact, as_of_seq)? {
             None => (Placement::Now, None),
@@ -167,8 +168,9 @@ impl Inventory {
                 (self.place_count(ix.slot(), &PastCount { time, ..past })?, occurred_at)
             }
         };
-        let row = self.rows.get(ix.slot());
-        let difference = i128::from(counted) - i128::from(by.deficit) - i128::from(row.on_hand());
+        // Compute the correction. `counted` is unsigned, so an imported balance of -3 arrives as 0 with a `deficit` of 3.
+        let on_hand = self.rows.get(ix.slot()).on_hand();
+        let difference = i128::from(counted) - i128::from(by.deficit) - i128::from(on_hand);
         let correction = match placement {
             Placement::Now => difference,
             Placement::Latest { changed_after, .. } => difference + changed_after,
@@ -176,7 +178,8 @@ impl Inventory {
         };
         let correction = i64::try_from(correction).ok().filter(|_| counted.max(by.deficit) <= MAX_TOTAL);
         let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
-        self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        self.check_bookable(ix.slot(), MovementKind::Counted, correction)?;
+        // Book it. Nothing can refuse from here on.
         let clock = self.clock.utc();
         self.materialise_for_late_count(step, ix, stated_time.map_or(clock.0, |time| time.utc(clock)));
         let time = match placement {
@@ -241,6 +244,7 @@ impl Inventory {
             RowHistory::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
             RowHistory::SeenByCount(seen) => i128::from(seen),
         };
+        // The count also includes the changes that were committed after the look-up, but occurred before the count.
         let seen_since = if Seq(row.last_seq) <= past.read_at {
             0
         } else {

@@ -6,6 +6,7 @@
 use crate::CountTime;
 use crate::commands::booking::live_row::LiveRow;
 use crate::commands::prelude::*;
+use crate::tables::catalog::Components;
 use crate::tables::transfers::unbalanced_items;
 use crate::tables::{Hold, Row};
 
@@ -58,6 +59,7 @@ impl Inventory {
         for (item, units) in stranded {
             self.change_sums(item, |sums| sums.net_out -= units);
         }
+        // The stored digest is wrong, so it cannot be updated by a difference.
         let slots = RowSlot::all().take(rows.len());
         let live = slots.filter(|&ix| !self.rows.get(ix).removed).map(|ix| self.row_digest(ix));
         let extras = self.extras.iter().map(|(ix, extra)| extra.digest(self.row_names(ix)));
@@ -114,10 +116,8 @@ impl Inventory {
 
     /// Adds lost units to a row with an adjustment. A row that has been counted is skipped, because the count includes them.
     fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, units: i64) {
-        let row = self.rows.get(ix.slot());
         let is_counted = self.timeline.of_row(ix.slot()).latest_count.is_some();
-        if !is_counted && self.check_overflow(ix.slot(), units, (row.adjusted + units).unsigned_abs()).is_ok()
-        {
+        if !is_counted && self.check_bookable(ix.slot(), MovementKind::Adjusted, units).is_ok() {
             self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row));
         }
     }
@@ -131,33 +131,35 @@ impl Inventory {
             let Some(parts) = kit.components.as_ref() else { continue };
             let Some(item) = self.items.find(kit.id()) else { continue };
             for row in Vec::from_iter(self.rows.of_item(item).iter().filter_map(|&ix| self.live_row(ix))) {
-                let Row { available, reserved, .. } = *self.rows.get(row.slot());
-                let store = self.row_key(row.slot()).store;
-                if reserved > 0
-                    || self.transfers.in_transit_on(row.slot()) > 0
-                    || self.check_bookable(row.slot(), MovementKind::Adjusted, -available).is_err()
-                {
-                    continue;
-                }
-                if available != 0 {
-                    let since = Seq(self.rows.get(row.slot()).last_seq);
-                    self.book(step, by, row, (MovementKind::Adjusted, -available, Cause::Row));
-                    for (item, per) in parts.iter() {
-                        let part = self.row_or_create(step, by, RowName { store: &store, item });
-                        let units = available.saturating_mul(signed(per.get()));
-                        let is_counted = matches!(
-                            self.timeline.of_row(part.slot()).latest_count,
-                            Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= since
-                        );
-                        if !is_counted
-                            && self.check_bookable(part.slot(), MovementKind::Adjusted, units).is_ok()
-                        {
-                            self.book(step, by, part, (MovementKind::Adjusted, units, Cause::Row));
-                        }
-                    }
-                }
-                self.retire_row(step, by, row, true).expect("the row is empty");
+                self.dissolve_kit_row(step, by, row, parts);
             }
         }
+    }
+
+    /// Converts one row of a kit to `parts` and removes it: 3 kits of (1 pot, 2 cups) add 3 pots and 6 cups in the same store.
+    fn dissolve_kit_row(&mut self, step: &mut Step, by: Attribution<'_>, row: LiveRow, parts: &Components) {
+        let Row { available, reserved, last_seq, .. } = *self.rows.get(row.slot());
+        let store = self.row_key(row.slot()).store;
+        let is_in_use = reserved > 0 || self.transfers.in_transit_on(row.slot()) > 0;
+        if is_in_use || self.check_bookable(row.slot(), MovementKind::Adjusted, -available).is_err() {
+            return;
+        }
+        if available != 0 {
+            self.book(step, by, row, (MovementKind::Adjusted, -available, Cause::Row));
+            for (item, per) in parts.iter() {
+                let part = self.row_or_create(step, by, RowName { store: &store, item });
+                let units = available.saturating_mul(signed(per.get()));
+                let is_counted_since = matches!(
+                    self.timeline.of_row(part.slot()).latest_count,
+                    Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= Seq(last_seq)
+                );
+                if !is_counted_since
+                    && self.check_bookable(part.slot(), MovementKind::Adjusted, units).is_ok()
+                {
+                    self.book(step, by, part, (MovementKind::Adjusted, units, Cause::Row));
+                }
+            }
+        }
+        self.retire_and_remove_row(step, by, row).expect("the row is empty");
     }
 }

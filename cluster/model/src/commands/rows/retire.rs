@@ -33,29 +33,31 @@ impl<'a> Handler<'a> for Retire<'a> {
         // Unlike `check_store`, this allows a look-alike id: a retry that removed a store's last row must get "unknown row".
         state.check_store_has_record(self.row.store, Some(self.row.item))?;
         let ix = state.known_row(self.row)?;
-        state.retire_row(step, cx.by, ix, self.remove)
+        if self.remove {
+            return state.retire_and_remove_row(step, cx.by, ix);
+        }
+        state.retire_row(step, cx.by, ix);
+        Ok(Success::applied(ix.slot()))
     }
 }
 
 impl Inventory {
-    /// Retires a row unless it is retired already. With `remove`, it also removes the row, which must be empty.
-    pub(crate) fn retire_row(
+    fn retire_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) {
+        if !self.rows.get(ix.slot()).retired {
+            self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row));
+        }
+    }
+
+    /// Retires a row if necessary, and removes it. Refuses a row that is not empty.
+    pub(crate) fn retire_and_remove_row(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: LiveRow,
-        remove: bool,
     ) -> Decision {
-        if remove {
-            self.check_empty(step, ix.slot())?;
-        }
-        if !self.rows.get(ix.slot()).retired {
-            self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row));
-        }
-        if remove {
-            return Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix))));
-        }
-        Ok(Success::applied(ix.slot()))
+        self.check_empty(step, ix.slot())?;
+        self.retire_row(step, by, ix);
+        Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix))))
     }
 
     /// Refuses to remove a row with units on hand, reserved or in transit. If only overdue holds remain, it expires them and succeeds.
@@ -77,6 +79,7 @@ impl Inventory {
     /// Removes a retired row, and records the removal with a second `Retired` movement. The row's net transferred quantity is added
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) -> RowView {
+        // Reset the row's settings, because its slot is used again if the row returns.
         self.book_with(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
             (extra.low_stock_at, extra.signal_basis, extra.planned_buffer, extra.ranking_buffer) =
                 Default::default();

@@ -44,11 +44,12 @@ impl<'a> Handler<'a> for SetPolicy<'a> {
         let level = low_stock_at.unwrap_or(old_extra.low_stock_at);
         let ranking = self.ranking_buffer.unwrap_or(old_extra.ranking_buffer);
         if !policy.is_possible() || level > Some(MAX_TOTAL) || ranking > MAX_TOTAL {
-            return Err(Refusal::QuantityOutOfRange { row: Some(state.row_key(ix.slot())) });
+            return Err(out_of_range(state.row_key(ix.slot())));
         }
         let basis = self.signal_basis.unwrap_or(old_extra.signal_basis);
         let before =
             (old, old_extra.low_stock_at, old_extra.signal_basis, old_buffer, old_extra.ranking_buffer);
+        // Settings that are sent again unchanged book no movement.
         if (policy, level, basis, buffer, ranking) != before {
             let booking = (MovementKind::Policy, 0, Cause::Policy(policy));
             state.book_with(step, cx.by, ix, booking, |row, extra| {
