@@ -70,6 +70,7 @@ impl BookCounts<'_> {
             }
             let mut result = match state.book_planned(step, by, name, planned, lookup) {
                 Ok(result) => result,
+                // The item gets no result, so the leader looks it up again.
                 Err(Refusal::StaleLookup) => continue,
                 Err(_) => CountResult::Failed,
             };
@@ -91,7 +92,8 @@ impl BookCounts<'_> {
         }
         state.put_header(header);
         let run = state.rules().linked_movements.then(|| RunId::from_uuid(id.uuid()));
-        state.add_to_run(step, first, run, false);
+        let is_book_entry = false;
+        state.add_to_run(step, first, run, is_book_entry);
         Ok(true)
     }
 }
@@ -116,9 +118,8 @@ impl Inventory {
     ) -> Result<CountResult, Refusal> {
         let CountLookup::Past(past) = lookup else { return Ok(CountResult::Failed) };
         // The item may have become a kit since it was tallied, or have been merged while it was held.
-        if self.catalog.components(name.item).is_some()
-            || self.stocked_as(name.store, name.item) != *name.item
-        {
+        let is_kit = self.catalog.components(name.item).is_some();
+        if is_kit || self.stocked_as(name.store, name.item) != *name.item {
             return Ok(CountResult::Failed);
         }
         let ix = self.row_or_create(step, by, name);
@@ -134,6 +135,7 @@ impl Inventory {
             lookup: Some(lookup),
         };
         let Placement::Latest { changed_after, .. } = self.place_count(ix.slot(), past)? else {
+            // The look-up skips the history of a superseded count. If it did not, the later count came after it, so it is stale.
             if self.rules().superseded_tallies_rechecked && past.history != RowHistory::Skipped {
                 return Err(Refusal::StaleLookup);
             }

@@ -23,8 +23,9 @@ impl<'a> Handler<'a> for FinishPosting {
             if header.status != StocktakeStatus::Posting {
                 return Err(StocktakeRefusal::Closed(header.status));
             }
+            let zeroes_uncounted = header.uncounted == Some(Uncounted::Zero);
             if !stocktake.are_tallies_posted()
-                || (header.uncounted == Some(Uncounted::Zero) && !state.are_uncounted_rows_posted(stocktake))
+                || (zeroes_uncounted && !state.are_uncounted_rows_posted(stocktake))
             {
                 return Ok(false);
             }

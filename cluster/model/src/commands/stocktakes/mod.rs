@@ -45,6 +45,7 @@ impl Inventory {
             emptied.extend((freed > 0).then_some(id));
             excess = excess.saturating_sub(freed);
         }
+        // A command that adds no records passes even if the table is over its limit.
         if excess > 0 && records > 0 {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::Records));
         }
@@ -134,6 +135,12 @@ impl Inventory {
 
 pub fn check_open(header: &StocktakeView) -> Result<(), StocktakeRefusal> {
     if header.status == StocktakeStatus::Open { Ok(()) } else { Err(StocktakeRefusal::Closed(header.status)) }
+}
+
+/// The properties of a command that the people who count send to stocktake `id`.
+fn counting_properties<'a>(id: StocktakeId) -> Properties<'a> {
+    let properties = Properties::new(Role::Stock, Target::Stocktake(id));
+    Properties { batchable: false, effect: Effect::Grows, for_floor: true, ..properties }
 }
 
 /// Estimates the work of changing `records` of stocktake `id`. Its first change after a snapshot also copies a reference to each record.

@@ -84,6 +84,7 @@ impl OpenStocktake<'_> {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::Stocktakes));
         }
         let ignores_repetitions = state.rules().superseded_tallies_rechecked;
+        // Each flag that is set is stored as one record below.
         let flags = [category.is_some(), is_blind, ignores_repetitions];
         state.make_space(items.len() + flags.into_iter().map(usize::from).sum::<usize>())?;
         state.remove_old_stocktakes();

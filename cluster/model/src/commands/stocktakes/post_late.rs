@@ -31,16 +31,13 @@ impl<'a> Handler<'a> for PostLateTallies {
                 return Err(StocktakeRefusal::Closed(header.status));
             }
             let held = stocktake.late().iter().filter(|(_, late)| late.stage == LateStage::Held);
-            let released: Vec<_> = held
-                .map(|(item, late)| {
-                    StocktakeRecord::Late(item.clone(), LateItem { stage: LateStage::Due, ..*late })
-                })
-                .collect();
+            let released = Vec::from_iter(held.map(|(item, late)| (item.clone(), *late)));
             if released.is_empty() {
                 return Ok(false);
             }
-            for record in released {
-                state.stocktakes.put(id, record);
+            for (item, late) in released {
+                let due = LateItem { stage: LateStage::Due, ..late };
+                state.stocktakes.put(id, StocktakeRecord::Late(item, due));
             }
             state.resume_posting(StocktakeView { posted_by: cx.by.actor.cloned(), ..header });
             step.notices.push(Notice::Close(notice_id(NOTICE, &id.to_string())));

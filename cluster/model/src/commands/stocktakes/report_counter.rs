@@ -11,12 +11,7 @@ pub struct ReportCounter<'a> {
 
 impl<'a> Handler<'a> for ReportCounter<'a> {
     fn properties(&self) -> Properties<'a> {
-        Properties {
-            batchable: false,
-            effect: Effect::Grows,
-            for_floor: true,
-            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
-        }
+        super::counting_properties(self.id)
     }
 
     fn work(&self, scale: &Scale<'_>) -> Work {
@@ -28,9 +23,8 @@ impl<'a> Handler<'a> for ReportCounter<'a> {
         state.change_stocktake(id, |state| {
             let stocktake = state.known_stocktake(id)?;
             let old = stocktake.counters().get(&report.id);
-            if stocktake.header.status != StocktakeStatus::Open
-                || old.is_some_and(|old| old.report == *report)
-            {
+            let is_retry = old.is_some_and(|old| old.report == *report);
+            if stocktake.header.status != StocktakeStatus::Open || is_retry {
                 return Ok(false);
             }
             let added = usize::from(old.is_none());

@@ -19,12 +19,7 @@ pub struct AddTallies<'a> {
 impl<'a> Handler<'a> for AddTallies<'a> {
     fn properties(&self) -> Properties<'a> {
         // It is not idempotent, because a delayed retry could undo a correction of the same revision.
-        Properties {
-            batchable: false,
-            effect: Effect::Grows,
-            for_floor: true,
-            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
-        }
+        super::counting_properties(self.id)
     }
 
     fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
@@ -94,6 +89,7 @@ impl Inventory {
                 old.as_ref().is_none_or(|(_, old)| old.revision <= tally.revision),
                 "no tally replaces a later revision"
             );
+            // An item stops being counted when it loses its only tally, and starts when it gets its first.
             if let Some((old_item, _)) = old {
                 header.tallies -= 1;
                 header.counted_items -= u64::from(stocktake.tallies_of(&old_item).nth(1).is_none());
@@ -123,6 +119,7 @@ impl Inventory {
         }
         let at = request.occurred_at.or(old.map(|(_, old)| old.occurred.at));
         let (item, qty) = self.tallied_units(stocktake, request, at)?;
+        // Only a higher revision may move a tally to another item.
         if let Some((other, _)) =
             old.filter(|(other, old)| **other != item && old.revision == request.revision)
         {
@@ -144,6 +141,7 @@ impl Inventory {
         let place = place.or_else(|| old.and_then(|(_, old)| old.place.clone()));
         let sender = old.and_then(|(_, old)| old.by.clone());
         let tally = Tally { id, qty, place, occurred, stated, revision, withdrawn, by: sender };
+        // The comparison uses the old sender, so that the same tally from another caller is no change.
         Ok((old != Some((&item, &tally))).then(|| (item, Tally { by: by.actor.cloned(), ..tally })))
     }
 

@@ -3,7 +3,8 @@
 //! Such *late* tallies are stored, and raise a notice. If they raise a posted count, that item is posted again. Any other change is held
 //! for a supervisor, because staff could otherwise empty a store through a stocktake that has already been reviewed.
 
-use super::tally::check_limits;
+use super::Changed;
+use super::tally::{Changes, check_limits};
 use crate::commands::booking::notices::notice_cause;
 use crate::commands::prelude::*;
 use crate::state::PlannedCount;
@@ -31,12 +32,7 @@ pub struct AddTalliesAsFacts<'a> {
 
 impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
     fn properties(&self) -> Properties<'a> {
-        Properties {
-            batchable: false,
-            effect: Effect::Grows,
-            for_floor: true,
-            ..Properties::new(Role::Stock, Target::Stocktake(self.id))
-        }
+        super::counting_properties(self.id)
     }
 
     fn visit_ids(&self, visit: &mut dyn FnMut(&str)) {
@@ -49,62 +45,63 @@ impl<'a> Handler<'a> for AddTalliesAsFacts<'a> {
 
     fn apply(&self, state: &mut Inventory, step: &mut Step, cx: &Context<'_>) -> Decision {
         let Self { id, tallies: requests } = *self;
-        state.change_stocktake(id, |state| {
-            let stocktake = state.known_stocktake(id)?;
-            let status = stocktake.header.status;
-            if status == StocktakeStatus::Open {
-                return state.add_tallies(cx.by, id, requests);
-            }
-            let changes = state.changed_tallies(cx.by, id, requests)?;
-            if changes.is_empty() {
-                return Ok(false);
-            }
-            let mut items = BTreeSet::new();
-            for (tally_id, (item, tally)) in changes.iter().filter(|_| status != StocktakeStatus::Cancelled) {
-                let replaced = stocktake.tally(tally_id).filter(|(_, old)| !old.withdrawn);
-                items.extend(replaced.map(|(item, _)| item));
-                items.extend((!tally.withdrawn).then(|| item.clone()));
-            }
-            let new_items = items.iter().filter(|item| !stocktake.late().contains_key(*item)).count();
-            if stocktake.late().len() + new_items > MAX_LATE_ITEMS {
-                return Err(StocktakeRefusal::Limit(StocktakeLimit::LateItems));
-            }
-            // Do not call `make_space`, which could remove the lines of this stocktake.
-            let added = check_limits(stocktake, &changes)? + new_items;
-            if state.stocktakes.line_records() + added > state.caps().stocktake_records {
-                return Err(StocktakeRefusal::Limit(StocktakeLimit::Records));
-            }
-            let earlier: Vec<_> =
-                items.iter().map(|item| state.earlier_count(step, stocktake, item)).collect();
-            state.store_tallies(id, changes)?;
-            let mut is_any_due = false;
-            for (item, earlier) in items.into_iter().zip(earlier) {
-                let stage = match PlannedCount::of(state.known_stocktake(id)?, &item, state.rules()).tallied {
-                    None => LateStage::Settled,
-                    Some(units) if earlier.posted_units.is_some_and(|posted| units > posted) => {
-                        LateStage::Due
-                    }
-                    Some(_) => LateStage::Held,
-                };
-                is_any_due |= stage == LateStage::Due;
-                let late = LateItem { stage, earlier_count: earlier.booked };
-                state.stocktakes.put(id, StocktakeRecord::Late(item, late));
-            }
-            let stocktake = state.known_stocktake(id)?;
-            step.notices.push(notice(stocktake));
-            if is_any_due {
-                state.resume_posting(stocktake.header.clone());
-            }
-            Ok(true)
+        state.change_stocktake(id, |state| match state.known_stocktake(id)?.header.status {
+            StocktakeStatus::Open => state.add_tallies(cx.by, id, requests),
+            _ => state.add_late_tallies(step, id, state.changed_tallies(cx.by, id, requests)?),
         })
     }
 }
 
 impl Inventory {
+    /// Stores tallies for a stocktake that is no longer open, decides which of their items are posted again, and raises the notice.
+    fn add_late_tallies(&mut self, step: &mut Step, id: StocktakeId, changes: Changes) -> Changed {
+        if changes.is_empty() {
+            return Ok(false);
+        }
+        let stocktake = self.known_stocktake(id)?;
+        // Collect the items that gain or lose a tally. A cancelled stocktake has no counts to affect.
+        let is_cancelled = stocktake.header.status == StocktakeStatus::Cancelled;
+        let mut items = BTreeSet::new();
+        for (tally_id, (item, tally)) in changes.iter().filter(|_| !is_cancelled) {
+            let replaced = stocktake.tally(tally_id).filter(|(_, old)| !old.withdrawn);
+            items.extend(replaced.map(|(item, _)| item));
+            items.extend((!tally.withdrawn).then(|| item.clone()));
+        }
+        let new_items = items.iter().filter(|item| !stocktake.late().contains_key(*item)).count();
+        if stocktake.late().len() + new_items > MAX_LATE_ITEMS {
+            return Err(StocktakeRefusal::Limit(StocktakeLimit::LateItems));
+        }
+        // Do not call `make_space`, which could remove the lines of this stocktake.
+        let added = check_limits(stocktake, &changes)? + new_items;
+        if self.stocktakes.line_records() + added > self.caps().stocktake_records {
+            return Err(StocktakeRefusal::Limit(StocktakeLimit::Records));
+        }
+        let earlier = Vec::from_iter(items.iter().map(|item| self.earlier_count(step, stocktake, item)));
+        self.store_tallies(id, changes)?;
+        let mut is_any_due = false;
+        for (item, earlier) in items.into_iter().zip(earlier) {
+            let stage = match PlannedCount::of(self.known_stocktake(id)?, &item, self.rules()).tallied {
+                None => LateStage::Settled,
+                Some(units) if earlier.posted_units.is_some_and(|posted| units > posted) => LateStage::Due,
+                Some(_) => LateStage::Held,
+            };
+            is_any_due |= stage == LateStage::Due;
+            let late = LateItem { stage, earlier_count: earlier.booked };
+            self.stocktakes.put(id, StocktakeRecord::Late(item, late));
+        }
+        let stocktake = self.known_stocktake(id)?;
+        step.notices.push(notice(stocktake));
+        if is_any_due {
+            self.resume_posting(stocktake.header.clone());
+        }
+        Ok(true)
+    }
+
     /// Captures an item's count before late tallies are stored, so that the caller can tell whether they add to a posted count.
     fn earlier_count(&self, step: &Step, stocktake: &Stocktake, item: &ItemId) -> EarlierCount {
         let planned = PlannedCount::of(stocktake, item, self.rules());
         let earlier = stocktake.late().get(item).and_then(|late| late.earlier_count);
+        // A count stands unless it was reversed, was superseded or has failed.
         let (stands, booked) = match stocktake.current_result(item) {
             Some(CountResult::Booked { seq, .. }) => {
                 (self.known_event(step, reversal_id(seq)).is_none(), Some(planned.occurred))
