@@ -17,12 +17,9 @@ impl<'a> Handler<'a> for Configure<'a> {
 
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let mut config = state.config.clone();
-        if let Some(is_required) = self.require_known_stores {
-            config.retention.require_known_stores = is_required;
-        }
-        if let Some(is_on) = self.receipt_notices {
-            config.retention.receipt_notices = is_on;
-        }
+        let retention = &mut config.retention;
+        retention.require_known_stores = self.require_known_stores.unwrap_or(retention.require_known_stores);
+        retention.receipt_notices = self.receipt_notices.unwrap_or(retention.receipt_notices);
         for &change in self.changes {
             let (min, max) = change.setting.range();
             if change.value < min || change.value > max {
@@ -41,6 +38,7 @@ fn check_windows(config: &Config, changes: &[ConfigChange]) -> Result<(), Refusa
     if config.ended_window_ms >= config.key_window_ms {
         return Ok(());
     }
+    // The refusal names the setting that the caller has changed, with the range that the other one leaves for it.
     let names_ended = changes.iter().any(|change| change.setting == Setting::EndedWindowMs);
     let (setting, min, max) = if names_ended {
         (Setting::EndedWindowMs, config.key_window_ms, Setting::EndedWindowMs.range().1)

@@ -22,6 +22,7 @@ impl<'a> Handler<'a> for ExpireSecrets<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let Self { name, number } = *self;
         let mut key = state.key_with_secret(name)?.clone();
+        // The newest secret is the last in the list.
         let old = key.tagged.secrets.iter_mut().rev().skip(1).map(|(_, old)| old);
         let chosen = Vec::from_iter(old.filter(|old| number.is_none_or(|number| old.number == number)));
         if number.is_some() && chosen.is_empty() {

@@ -29,6 +29,7 @@ impl<'a> Handler<'a> for RotateKey<'a> {
     fn apply(&self, state: &mut Inventory, _: &mut Step, _: &Context<'_>) -> Decision {
         let Self { name, secret, overlap_ms } = *self;
         let mut key = state.key_with_secret(name)?.clone();
+        // A secret must identify one key, and must not pass for an enrolment's code.
         if secret.is_enrolment() || state.api_keys.of_secret(&secret).is_some() {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
         }

@@ -1,4 +1,6 @@
 //! Records how far a store's events have been delivered, and what its agent reports. This decides when the store becomes silent.
+//!
+//! See `monitors` for silence. *Write-back* is the agent writing Holdfast's balances to the store's till.
 
 use crate::commands::prelude::*;
 use crate::tables::monitors::{Monitor, TaggedMonitor};
@@ -124,7 +126,8 @@ fn note_agent(liveness: &mut Liveness, agent: Option<&Reference>) {
     let Some(agent) = agent else { return };
     if let Some(position) = liveness.agents.iter().position(|(known, _)| known == agent) {
         liveness.agents.remove(position);
-        if position < liveness.agents.len() {
+        let has_other_sent_since = position < liveness.agents.len();
+        if has_other_sent_since {
             liveness.alternated_at = Some(now);
         }
     }

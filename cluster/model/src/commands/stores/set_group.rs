@@ -36,11 +36,8 @@ impl<'a> Handler<'a> for SetGroup<'a> {
 
     fn check_limits(&self, state: &Inventory, _: &Context<'_>) -> Result<(), Refusal> {
         let got = self.stores.len();
-        if (1..=state.caps().group_stores).contains(&got) {
-            Ok(())
-        } else {
-            Err(Refusal::GroupSize { got: got as u64 })
-        }
+        let fits = (1..=state.caps().group_stores).contains(&got);
+        if fits { Ok(()) } else { Err(Refusal::GroupSize { got: got as u64 }) }
     }
 
     fn retry(&self, state: &Inventory, _: &Step, _: &Context<'_>) -> Retry {
