@@ -2,6 +2,9 @@
 //!
 //! `apply` does both before it runs the entry's commands. The commands therefore never see the archive, and an atomic batch has
 //! nothing of it to roll back.
+//!
+//! The *tail* is the archive's newest records, which stay in memory until a look-up by the leader has covered them. A *marker* is an entry
+//! in the store events' dedup table that records a fact, such as the order on which a sale was booked.
 
 use crate::collections::btree::set_of;
 use crate::commands::Step;
@@ -51,6 +54,7 @@ impl Inventory {
         }
         for record in found {
             for id in record.ids() {
+                // A record that was restored and archived again has several versions. The newest counts.
                 if step.found.get(&id).is_none_or(|other| other.position < record.position) {
                     step.found.insert(id, record.clone());
                 }
@@ -131,7 +135,10 @@ impl Inventory {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         let is_kept =
             self.rules().unpaid_orders_kept && order.kept_unpaid().is_none() && order.is_payment_due(hold);
-        let Some(line) = hold.lines.iter().find(|line| is_kept && line.confirmed > 0) else { return false };
+        if !is_kept {
+            return false;
+        }
+        let Some(line) = hold.lines.iter().find(|line| line.confirmed > 0) else { return false };
         let kept = (self.row_key(line.row).store, hold.accounted_bytes());
         self.change_order_tags(ix, |tags| tags.rare.kept_unpaid = Some(kept));
         true
@@ -141,7 +148,8 @@ impl Inventory {
     /// a retry shows. They come from the archive tail or from the leader's look-up in `step`.
     pub(super) fn restore_archived_records(&mut self, step: &Step, requests: &[Request]) {
         let bounds = self.archive.bounds();
-        if bounds.covered == bounds.last && step.found.is_empty() {
+        let is_tail_empty = bounds.covered == bounds.last;
+        if is_tail_empty && step.found.is_empty() {
             return;
         }
         for request in requests {
@@ -204,6 +212,7 @@ impl Inventory {
         let lines = self.holds.get(self.hold_of(ix)).lines.iter();
         let lines = lines.filter(|line| self.rules().filed_reports || line.reserved + line.confirmed > 0);
         let stores = set_of(lines.map(|line| self.row_key(line.row).store));
+        // Adds the order to the list of one store, or with `None` to that of all stores. Returns false if the list has no space for it.
         let mut keep = |store: Option<&StoreId>| {
             let mut orders = self.recent.archived_orders().list((store, &reference)).to_vec();
             if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
@@ -225,11 +234,8 @@ impl Inventory {
     fn keep_delivery_reference(&mut self, ix: TransferSlot) {
         let Transfer { id, to, ref tagged, .. } = *self.transfers.get(ix);
         if let Some(reference) = &tagged.reference
-            && self
-                .deliveries_sharing_reference(id)
-                .into_iter()
-                .flatten()
-                .any(|other| other != ArchiveId::Transfer(id))
+            && let Some(sharing) = self.deliveries_sharing_reference(id)
+            && sharing.iter().any(|&other| other != ArchiveId::Transfer(id))
         {
             let shared = (to, reference.clone());
             let owner = self.owner_of_row(to);
@@ -243,6 +249,7 @@ impl Inventory {
         let key = spelling_key(reference.as_str());
         let known = self.recent.archived_deliveries().list((to, &key));
         if known.iter().all(|(_, id)| *id != transfer.id) {
+            // The list is sorted newest first, so the limit drops the oldest delivery.
             let mut deliveries = known.to_vec();
             let position = deliveries.partition_point(|(made_seq, _)| *made_seq > transfer.made_seq);
             deliveries.insert(position, (transfer.made_seq, transfer.id));

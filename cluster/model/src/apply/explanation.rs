@@ -90,6 +90,7 @@ impl Inventory {
             // The refusal of a launch has its cause in it.
             _ if refusal.launch().is_some() => None,
             Refusal::InsufficientStock { lines, .. } => {
+                // A store that is not open offers nothing, so it cannot be the cause for a line that has some units.
                 let stores = lines.iter().filter(|line| line.available == 0).map(|line| &line.row.store);
                 let stopped = self.first_stopped_item(lines.iter().map(|line| &line.row.item));
                 stopped.map(RefusalCause::SaleStopped).or_else(|| self.first_store_not_open(stores))
@@ -160,6 +161,7 @@ impl Inventory {
         })
     }
 
+    /// For a refusal that is about stock, the first stopped item or kit in the cart or the order that `command` acts on.
     fn stop_sale_on_record(&self, command: &Command, refusal: &Refusal) -> Option<StoppedItem> {
         if !matches!(
             refusal,
@@ -175,7 +177,9 @@ impl Inventory {
         self.first_stopped_item(self.stopped_items_of(record).iter())
     }
 
+    /// Suggests another way to send `command`. Most advice is about stock that is short only because its delivery has yet to arrive.
     fn advice(&self, command: &Command, refusal: &Refusal) -> Option<Advice> {
+        // Whether stock was lacking on a row that `has_units`, or may have been because the refusal names no row.
         let is_short_of = |has_units: fn(&RowView) -> bool| match refusal {
             // A kit has no row of its own.
             Refusal::InsufficientStock { lines, .. } => lines

@@ -1,4 +1,5 @@
-//! Checks that a request is within its caller's stores, and the other guards that the leader adds to it.
+//! Checks the [`Guards`] that the leader adds to a request: that it is within its caller's *scope* (the stores that the caller may use),
+//! that it undoes only the caller's own movements, and that it touches only one row.
 
 use crate::commands::booking::terms::check_expected_version;
 use crate::commands::scope::Denial;
@@ -30,7 +31,7 @@ impl Inventory {
         if let Command::Reverse(reverse) = command
             && (is_scoped || own_only)
         {
-            // A paired report has no movement that would show whose it is.
+            // A report that was paired with another system's report of the same goods has no movement that would show whose it is.
             for report in self.reports_named(step, reverse.seq, command.originals()) {
                 if own_only && report.actor != request.actor {
                     return Err(Refusal::NotOwnMovement);
@@ -53,6 +54,7 @@ impl Inventory {
         if self.is_own_refused_event(step, id, actor) {
             return true;
         }
+        // The event may still be tracked in memory, or be recorded on its order or transfer.
         let filed = command.event().and_then(|(store, _)| self.filed_event(step, store, id).ok()?);
         if let Some(event) = self.recent.events().get(id).or(filed.as_ref()) {
             let is_own_report = event.report.as_ref().is_some_and(|it| it.actor.as_ref() == actor);
@@ -80,6 +82,7 @@ impl Inventory {
     fn is_own_refused_event(&self, step: &Step, id: u128, actor: Option<&Actor>) -> bool {
         let marker = self.sender_marker(id, actor).and_then(|marker| self.known_event(step, marker));
         let Some(refused) = marker else { return false };
+        // If a void has used up the id, the fingerprint says nothing. The id is then the caller's unless some event has arrived under it.
         match self.known_event(step, id) {
             None => true,
             Some(known) if known.outcome.is_voided() => {
@@ -89,6 +92,7 @@ impl Inventory {
         }
     }
 
+    /// Refuses a command that needs a store outside `stores`. The node has checked that too, but on a state that may have changed since.
     fn check_scope(
         &self,
         command: &Command,
@@ -116,10 +120,7 @@ impl Inventory {
         command.ask(|command| command.record_version(self))
     }
 
-    /// Checks the condition that [`Command::if_record_version`] sets.
-    ///
-    /// # Errors
-    /// If the record has another version.
+    /// Refuses the command if its record has another version than the one that [`Command::if_record_version`] has set.
     #[inline]
     pub fn check_record_version(&self, command: &Command) -> Result<(), Refusal> {
         let Some(expected) = command.expected_record_version() else { return Ok(()) };
@@ -139,9 +140,7 @@ impl Inventory {
 
 impl<'a> ScopeCheck<'a> {
     /// Checks the next command. Returns a refusal if the command must not be proposed, although the caller's others may.
-    ///
-    /// # Errors
-    /// If the command needs a store that the caller lacks.
+    /// It fails if the command needs a store that the caller lacks.
     pub fn command(&mut self, command: &'a Command) -> Result<Option<Refusal>, OutOfScope> {
         match self.run(command) {
             Ok(()) => Ok(None),
@@ -150,12 +149,13 @@ impl<'a> ScopeCheck<'a> {
         }
     }
 
+    /// Checks the stores that may supply the command's lines, then its own rule, and for a chargeback the whole order.
     fn run(&mut self, command: &'a Command) -> InScope {
         self.sources(command.sourced_lines())?;
         command.ask(|command| command.check_scope(self))?;
-        match command.has_chargebacks().then(|| command.order()).flatten() {
-            Some(order) => self.all_money(order),
-            None => Ok(()),
+        match command.order() {
+            Some(order) if command.has_chargebacks() => self.all_money(order),
+            _ => Ok(()),
         }
     }
 }

@@ -1,6 +1,8 @@
 //! The entry point of the state machine. The owner of the log calls [`Inventory::apply`] with every committed entry, in order.
 //!
 //! It advances the clock, deduplicates each request, runs its command and builds the reply. `transaction` adds atomic batches.
+//!
+//! A *void* is a store event that takes back another one, and may arrive before it. Voiding the void *reinstates* that event.
 
 mod archive;
 pub(crate) mod explanation;
@@ -17,8 +19,8 @@ use crate::tables::{DigestKind, Undo};
 use crate::wire::envelope::Envelope;
 use crate::wire::key::{event_key, reinstated_id};
 use crate::{
-    Applied, Command, Entry, Event, FULFILLMENT_VERSION, Inventory, Key, MODEL_VERSION, Record, Refusal,
-    Reply, Request, Seq, StoreEventKind, UNICODE_IDS_VERSION,
+    Applied, Command, Entry, Event, Explanations, FULFILLMENT_VERSION, Inventory, Key, MODEL_VERSION, Record,
+    Refusal, Reply, Request, Seq, StoreEventKind, UNICODE_IDS_VERSION,
 };
 
 /// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still
@@ -77,6 +79,7 @@ impl Inventory {
         }
     }
 
+    /// Applies an entry. `decide` applies one request outside an atomic batch, and returns its reply if that is wanted.
     fn apply_with(
         &mut self,
         entry: &Entry,
@@ -86,23 +89,8 @@ impl Inventory {
     ) -> Applied {
         let mut replies = Vec::with_capacity(if is_asked { entry.requests.len() } else { 0 });
         let mut explanations = Vec::new();
-        let (before, old_offset_ms) = self.clock.utc();
-        if let Some(offset) = entry.utc_offset_ms {
-            self.clock.utc_offset_ms = Some(offset);
-        }
-        self.clock.now = self.clock.now.max(entry.stamp);
-        self.redate_counts_after_clock_step(old_offset_ms);
-        self.sweep_monitors(self.clock.utc().0.0.abs_diff(before.0));
-        self.sweep_stocktakes();
-        self.holds.advance_to(self.clock.now);
-        let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
-        let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
-        self.sweep(&mut step);
-        self.raise_due_reviews(&mut step);
-        self.apply_stop_sales_to_new_rows(&mut step);
-        self.sweep_pauses(&mut step);
-        self.sweep_launches();
-        self.forget_recent(entry.requests.len());
+        let mut step = self.begin_entry(entry);
+
         let mut rest = &entry.requests[..];
         if !self.archives() {
             self.evict(rest.len());
@@ -110,6 +98,7 @@ impl Inventory {
             replies.resize(rest.len(), refused(Refusal::StaleLookup));
             rest = &[];
         }
+        // The leader's look-up for a void cannot have seen an event of the same entry, so `step` collects what such events book.
         step.voided.extend(rest.iter().filter_map(|request| Some((request.command.voided_event()?, None))));
         while let Some((first, others)) = rest.split_first() {
             if let Command::Atomic { commands } = first.command {
@@ -118,17 +107,11 @@ impl Inventory {
                 let all = self.apply_atomically(&mut step, first, batch);
                 if is_asked {
                     // The first reply is the marker's.
-                    for (position, (request, reply)) in
-                        (replies.len() + 1..).zip(batch.iter().zip(all.iter().skip(1)))
-                    {
-                        let refusal = reply.result.as_ref().err();
-                        explanations.extend(
-                            refusal.and_then(|it| Some((position, self.explain(&request.command, it)?))),
-                        );
-                    }
+                    self.explain_batch(batch, &all[1..], replies.len() + 1, &mut explanations);
                 }
                 replies.extend(all.into_iter().filter(|reply| is_asked || reply.result.is_err()));
             } else {
+                // Take the next few requests, up to an atomic batch, and prefetch their records together.
                 let is_plain = |request: &&Request| !matches!(request.command, Command::Atomic { .. });
                 let next;
                 (next, rest) =
@@ -139,12 +122,11 @@ impl Inventory {
                     if let Some(refusal) = self.version_refusal(&request.command) {
                         replies.push(refused(refusal));
                     } else if let Some(reply) = decide(self, &mut step, request) {
-                        if let Err(refusal) = &reply.result
-                            && is_asked
+                        if is_asked
+                            && let Err(refusal) = &reply.result
+                            && let Some(explanation) = self.explain(&request.command, refusal)
                         {
-                            explanations.extend(
-                                self.explain(&request.command, refusal).map(|it| (replies.len(), it)),
-                            );
+                            explanations.push((replies.len(), explanation));
                         }
                         replies.push(reply);
                     }
@@ -158,6 +140,40 @@ impl Inventory {
         }
         self.update_lists();
         Applied { replies, explanations, records: step.records, trim_before: step.trim_before }
+    }
+
+    /// Advances the clock to the entry's timestamp, and does the work that has become due by then, such as expiring holds.
+    fn begin_entry(&mut self, entry: &Entry) -> Step {
+        let (before, old_offset_ms) = self.clock.utc();
+        if let Some(offset) = entry.utc_offset_ms {
+            self.clock.utc_offset_ms = Some(offset);
+        }
+        self.clock.now = self.clock.now.max(entry.stamp);
+        self.redate_counts_after_clock_step(old_offset_ms);
+        let (now, _) = self.clock.utc();
+        self.sweep_monitors(now.0.abs_diff(before.0));
+        self.sweep_stocktakes();
+        self.holds.advance_to(self.clock.now);
+        let capacity = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
+        let mut step = Step { records: Vec::with_capacity(capacity), ..Step::default() };
+        self.sweep(&mut step);
+        self.raise_due_reviews(&mut step);
+        self.apply_stop_sales_to_new_rows(&mut step);
+        self.sweep_pauses(&mut step);
+        self.sweep_launches();
+        self.forget_recent(entry.requests.len());
+        step
+    }
+
+    /// Explains the refusals among an atomic batch's `replies`, of which the first has position `first` in the entry.
+    fn explain_batch(&self, batch: &[Request], replies: &[Reply], first: usize, into: &mut Explanations) {
+        for (position, (request, reply)) in (first..).zip(batch.iter().zip(replies)) {
+            if let Err(refusal) = &reply.result
+                && let Some(explanation) = self.explain(&request.command, refusal)
+            {
+                into.push((position, explanation));
+            }
+        }
     }
 
     /// Archives old records, and brings back those that `requests` need. Returns false if their look-up is missing or outdated.
@@ -185,6 +201,7 @@ impl Inventory {
             return Some(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION });
         }
         let supported = command.needed_model_version();
+        // The command that raises the version is exempt, because it always names a newer one.
         let is_newer = supported >= FULFILLMENT_VERSION
             && supported > current
             && !matches!(command, Command::RaiseModelVersion { .. });
@@ -193,6 +210,7 @@ impl Inventory {
 
     /// Applies one request, and returns a reply only if it is refused.
     fn execute(&mut self, step: &mut Step, request: &Request) -> Option<Reply> {
+        // A dedup table stores the reply, so it must be built even though nobody waits for it.
         let is_remembered = request.key.is_some() || request.command.event().is_some();
         if is_remembered {
             return Some(self.decide(step, request)).filter(|reply| reply.result.is_err());
@@ -208,7 +226,7 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::DuplicateKeyApplied) {
             return self.decide_once(step, request);
         }
-        if let Some(record) = self.keys.find(key.id).cloned().or_else(|| self.archived_key(step, key.id)) {
+        if let Some(record) = self.stored_key(step, key.id) {
             return self.replay(&record, key, command, Refusal::KeyReused);
         }
         let cap_bytes = self.config.key_table_cap_bytes;
@@ -220,9 +238,17 @@ impl Inventory {
         reply
     }
 
+    /// The record of an idempotency key, in memory or in the archive.
+    #[inline]
+    fn stored_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        self.keys.find(id).cloned().or_else(|| self.archived_key(step, id))
+    }
+
     /// Stores a reply under a key that is not in the table, unless it is a refusal that is never stored.
     fn store_under_key(&mut self, key: Key, reply: &Reply, command: &Command) {
-        if let Some(record) = self.record(key, reply, command) {
+        if let Some(outcome) = StoredOutcome::of(reply, command, self) {
+            let record =
+                DedupRecord { id: key.id, fingerprint: key.fingerprint, at: self.clock.now, outcome };
             self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Key));
             self.keys.push(record);
             self.undo.push(|| Undo::KeyAdded);
@@ -237,6 +263,8 @@ impl Inventory {
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
         let mut key = event_key(store, event, event_fingerprint(command));
         let id = key.id;
+        // If a void has arrived first, the event is kept but not booked. If that void was voided too, the event is booked, but under a
+        // second id, because the void has used up its own.
         let early_voids =
             self.recent.events().get(id).filter(|known| known.is_awaited()).map(|known| known.voids);
         if early_voids > Some(0) {
@@ -263,12 +291,13 @@ impl Inventory {
         if reply.result.is_ok()
             && let Some(outcome) = StoredOutcome::of(&reply, command, self)
         {
-            // A void must find every movement of a kit.
-            let is_resolved = command.fact().is_some_and(|fact| {
+            // An event that names a kit or a barcode moves other rows. Store the range of its records, so that a void finds them all.
+            let is_on_other_rows = command.fact().is_some_and(|fact| {
                 self.find_row(fact.store, fact.item).is_none()
                     || step.moved_goods(first_record, reply.seq).any(|it| it.item != *fact.item)
             });
-            let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
+            let outcome =
+                if is_on_other_rows { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
             self.remember_event(key.id, key.fingerprint, outcome);
             self.note_booked_event(step, id, (first_record, reply.seq), (&event.id, request.actor.as_ref()));
         } else if let Err(Refusal::Catalog(_) | Refusal::UnknownItem { .. }) = reply.result {
@@ -308,6 +337,7 @@ impl Inventory {
         stored.flatten().unwrap_or_else(|| refused(otherwise))
     }
 
+    /// Refuses a new event that cannot be deduplicated: it is so old that its id may have been forgotten, or the table is full.
     fn event_refusal(&self, event: &Event) -> Option<Refusal> {
         let window_ms = self.config.event_window_ms;
         if let Some(offset) = self.clock.utc_offset_ms {
@@ -320,11 +350,7 @@ impl Inventory {
         (!self.archives() && self.events.is_full(cap_bytes)).then_some(Refusal::EventTableFull { cap_bytes })
     }
 
-    fn record(&self, key: Key, reply: &Reply, command: &Command) -> Option<DedupRecord> {
-        let outcome = StoredOutcome::of(reply, command, self)?;
-        Some(DedupRecord { id: key.id, fingerprint: key.fingerprint, at: self.clock.now, outcome })
-    }
-
+    /// Applies a new request. The reply's `seq` is the command's last ledger record, or 0 if it wrote none.
     fn perform_and_reply(&mut self, step: &mut Step, request: &Request) -> Reply {
         let before = self.clock.last_seq;
         match self.perform(step, request) {
@@ -332,8 +358,8 @@ impl Inventory {
                 Reply { result: Ok(self.outcome(what)), seq, replayed: true }
             }
             Ok(Success { what, repeats: None, last }) => {
-                let made = self.clock.last_seq > before;
-                let seq = if made { last.unwrap_or(self.clock.last_seq) } else { Seq(0) };
+                let has_written = self.clock.last_seq > before;
+                let seq = if has_written { last.unwrap_or(self.clock.last_seq) } else { Seq(0) };
                 Reply { result: Ok(self.outcome(what)), seq, replayed: false }
             }
             Err(refusal) => refused(refusal),

@@ -60,7 +60,7 @@ impl Inventory {
         })
     }
 
-    /// The steps of every command, in order.
+    /// Runs a command through the steps that all commands share. Its [`Sequel`] selects those that follow [`Handler::apply`].
     pub(crate) fn run(
         &mut self,
         step: &mut Step,
@@ -112,6 +112,7 @@ impl Inventory {
             step.link_movements(first);
             self.add_to_run(step, first, envelope.run, envelope.is_book_entry);
         }
+        // Raise a notice if stopped goods were sold. The movements of a run (an import or a posted stocktake) are exempt.
         if self.catalog.has_stop_sales() && envelope.run.is_none() {
             self.notice_stopped_sales(step, first, request.command.reported_sale());
         }
@@ -151,6 +152,7 @@ impl Inventory {
         found.unwrap_or(Subject::Absent)
     }
 
+    /// The version with which a request's `if_version` is compared. A hold has none.
     fn version_of(&self, subject: Subject) -> Option<u64> {
         match subject {
             Subject::Order(ix) => Some(self.orders.get(ix).version()),
@@ -159,6 +161,7 @@ impl Inventory {
         }
     }
 
+    /// Applies a command of a run, and records the settings or the catalog entry that it replaces, so that the run can be undone.
     #[cold]
     fn apply_undoably(
         &mut self,

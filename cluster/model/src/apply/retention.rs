@@ -26,6 +26,7 @@ impl Inventory {
         }
     }
 
+    /// Evicts the oldest key if it is due, and returns whether it did. The other `evict_` functions do the same for their tables.
     fn evict_key(&mut self) -> bool {
         let is_due = self.keys.oldest().is_some_and(|key| !self.is_within_key_window(key));
         is_due && self.remove_oldest_key().is_some()

@@ -43,7 +43,8 @@ impl Command {
 }
 
 impl Inventory {
-    /// Applies all of `batch` or none of it. Returns the reply to `marker`, then one for each request.
+    /// Applies all of `batch` or none of it. `marker` is the [`Command::Atomic`] that precedes it in the entry. Returns the reply to
+    /// `marker`, then one for each request.
     pub(super) fn apply_atomically(
         &mut self,
         step: &mut Step,
@@ -60,8 +61,7 @@ impl Inventory {
 
         // Each command recognises its own retry. Only the marker's key can tell that the batch has gained or lost a command.
         let key = marker.key.filter(|_| self.rules().atomic_batch_has_key);
-        let known =
-            key.and_then(|key| self.keys.find(key.id).cloned().or_else(|| self.archived_key(step, key.id)));
+        let known = key.and_then(|key| self.stored_key(step, key.id));
         if known.as_ref().zip(key).is_some_and(|(known, key)| known.fingerprint != key.fingerprint) {
             return std::iter::once(refused(Refusal::KeyReused))
                 .chain(batch.iter().map(|_| aborted()))
@@ -73,9 +73,8 @@ impl Inventory {
         let mut replies = vec![aborted()];
         for request in batch {
             step.note_scope(request);
-            replies.push(
-                self.version_refusal(&request.command).map_or_else(|| self.decide(step, request), refused),
-            );
+            let refusal = self.version_refusal(&request.command);
+            replies.push(refusal.map_or_else(|| self.decide(step, request), refused));
             self.update_receipt_notices(step);
         }
         let mutations = self.undo.end();
@@ -105,8 +104,7 @@ impl Inventory {
     fn remember_refusal(&mut self, step: &Step, request: &Request, reply: &Reply) {
         if let Some(key) = request.key
             && self.version_refusal(&request.command).is_none()
-            && self.keys.find(key.id).is_none()
-            && self.archived_key(step, key.id).is_none()
+            && self.stored_key(step, key.id).is_none()
             && self.free_key_slots() > 0
         {
             self.store_under_key(key, reply, &request.command);
@@ -125,7 +123,9 @@ impl Inventory {
         }
     }
 
+    /// Reverts `mutations`, newest first, and resets the counters to `checkpoint`.
     fn roll_back(&mut self, step: &mut Step, checkpoint: Checkpoint, mutations: Vec<Undo>) {
+        // The index of orders' claims on rows is not in the undo log, so it is rebuilt for each changed order that remains.
         let mut orders = BTreeSet::new();
         for mutation in mutations.into_iter().rev() {
             if let Undo::Order(ix, _) = mutation {
