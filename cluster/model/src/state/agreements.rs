@@ -68,7 +68,7 @@ impl Inventory {
     #[must_use]
     pub fn items_of(&self, agreed: &AgreedRows) -> Vec<ItemId> {
         let slots = agreed.slots().filter(|&slot| u64::from(slot) < self.rows.slot_count());
-        slots.map(|slot| self.items.text(self.rows.get(slot.into()).item).clone()).collect()
+        slots.map(|slot| self.item_on(slot.into()).clone()).collect()
     }
 
     /// Whether the row is in an agreement of the import `run`. With `occurred_at`, the agreement must also have that time.
@@ -98,6 +98,7 @@ impl Inventory {
     ) -> Scan<AgreedRowView> {
         let Some(store) = self.stores.find(store.as_str()) else { return Scan::new(Vec::new(), None) };
         let of_run = Vec::from_iter(self.agreements.of_store(store).iter().filter(|it| it.run == run));
+        // The roster lists every row that the store has ever had. Agreements and the cursor name a row by its position there.
         let roster = if of_run.is_empty() { &[] } else { self.rows.roster(store) };
         let start = after.map_or(0, |after| usize::try_from(after.saturating_add(1)).unwrap_or(usize::MAX));
         let end = start.saturating_add(limit.max(1)).min(roster.len());

@@ -71,6 +71,7 @@ impl Inventory {
         store: &'a StoreId,
         item: &'a ItemId,
     ) -> impl Iterator<Item = &'a MergedRow> {
+        // The goods follow the chain of merges up to the first item that is no alias or still has a row in the store.
         successors(Some(item), |item| self.merged_into(item))
             .take_while(|item| self.merged_into(item).is_some() && self.find_row(store, item).is_none())
             .filter_map(|item| self.recent.merges().get((store, item)))
@@ -80,8 +81,7 @@ impl Inventory {
     /// unless a merge added the balance of `named` afterwards. In that case it is the latest count of the merged row.
     pub(crate) fn latest_count_of(&self, ix: RowSlot, named: &ItemId) -> Option<CountTime> {
         let own = self.latest_count(ix);
-        let store = self.stores.text(self.rows.get(ix).store);
-        self.balance_merge_after(store, named, own).map_or(own, |merge| merge.latest_count)
+        self.balance_merge_after(self.store_of(ix), named, own).map_or(own, |merge| merge.latest_count)
     }
 
     /// The first merge after `count` that added the item's balance to another row. Without a `count`, the first such merge.

@@ -34,6 +34,7 @@ impl PairAvailability {
         if transfers.peek().is_none() {
             return Self { sellable, on_hand, incoming: Vec::new() };
         }
+        // The key's flag sorts the units without a date last.
         let mut by_date: BTreeMap<(bool, Option<UtcMillis>), u64> = BTreeMap::new();
         for (expected_at, qty) in transfers {
             let sum = by_date.entry((expected_at.is_none(), expected_at)).or_default();
@@ -93,27 +94,8 @@ impl Inventory {
             repeats.extend((later.0 == first.0).then_some((first.1, later.1)));
             later.0 == first.0
         });
-        // Returns a row's sellable quantity, and whether its incoming units may be added to that.
-        let offer = |ix: RowSlot| {
-            let row = self.rows.get(ix);
-            if self.is_off_sale(ix) { (0, false) } else { (row.offered(), !row.retired) }
-        };
-        let of_row = |ix: RowSlot| {
-            let arriving = self.transfers.arriving_at(ix);
-            let transfers = arriving.map(|transfer| (transfer.expected_at(), transfer.in_transit()));
-            let (offered, takes_holds) = offer(ix);
-            PairAvailability::new(offered, self.rows.get(ix).on_hand(), transfers)
-                .accepting(due.filter(|_| takes_holds))
-        };
-        // Sums a component's incoming units without listing them: a kit shows no deliveries, and many kits can share the row.
-        let of_component = |ix: RowSlot| {
-            let (row, (offered, takes_holds)) = (self.rows.get(ix), offer(ix));
-            let accepted = due
-                .filter(|due| takes_holds && !due.is_empty())
-                .map_or(0, |due| self.transfers.due_within(ix, due.clone()));
-            let sellable = offered.saturating_add_unsigned(accepted);
-            PairAvailability::new(sellable, row.on_hand(), std::iter::empty())
-        };
+        let of_row = |ix| self.row_availability(ix, due);
+        let of_component = |ix| self.component_availability(ix, due);
         // Appends one result per store. A store without a row for `item` falls back to the item that it was merged into.
         let mut append = |item: &ItemId,
                           read: &dyn Fn(RowSlot) -> PairAvailability,
@@ -137,18 +119,45 @@ impl Inventory {
                 append(item, &of_row, &mut pairs);
                 continue;
             };
+            // For a kit, read each component in all stores, and then combine the components store by store.
             let mut parts = Vec::new();
             components.iter().for_each(|(part, _)| append(part, &of_component, &mut parts));
             let is_stopped = self.stop_sale(item).is_some();
             for store in 0..stores.len() {
                 let in_store = parts.iter_mut().skip(store).step_by(stores.len()).map(Option::take);
                 let kit = PairAvailability::of_kit(in_store.zip(components.iter().map(|(_, per)| *per)));
-                pairs.push(
-                    kit.map(|kit| if is_stopped { PairAvailability { sellable: 0, ..kit } } else { kit }),
-                );
+                let stop = |kit| if is_stopped { PairAvailability { sellable: 0, ..kit } } else { kit };
+                pairs.push(kit.map(stop));
             }
         }
         pairs
+    }
+
+    /// A row's sellable quantity, and whether its incoming units may be added to that.
+    fn units_on_offer(&self, ix: RowSlot) -> (i64, bool) {
+        let row = self.rows.get(ix);
+        if self.is_off_sale(ix) { (0, false) } else { (row.offered(), !row.retired) }
+    }
+
+    fn row_availability(&self, ix: RowSlot, due: Option<&RangeInclusive<UtcMillis>>) -> PairAvailability {
+        let arriving = self.transfers.arriving_at(ix);
+        let transfers = arriving.map(|transfer| (transfer.expected_at(), transfer.in_transit()));
+        let (offered, takes_holds) = self.units_on_offer(ix);
+        PairAvailability::new(offered, self.rows.get(ix).on_hand(), transfers)
+            .accepting(due.filter(|_| takes_holds))
+    }
+
+    /// Sums a component's incoming units without listing them: a kit shows no deliveries, and many kits can share the row.
+    fn component_availability(
+        &self,
+        ix: RowSlot,
+        due: Option<&RangeInclusive<UtcMillis>>,
+    ) -> PairAvailability {
+        let (offered, takes_holds) = self.units_on_offer(ix);
+        let due = due.filter(|due| takes_holds && !due.is_empty());
+        let accepted = due.map_or(0, |due| self.transfers.due_within(ix, due.clone()));
+        let sellable = offered.saturating_add_unsigned(accepted);
+        PairAvailability::new(sellable, self.rows.get(ix).on_hand(), std::iter::empty())
     }
 
     /// Finds the rows of `item` in `stores`, which is a sorted list of (interned store, position in the caller's list). Pushes (position,
@@ -172,6 +181,7 @@ impl Inventory {
             black_box((row.available, row.backorder_limit, row.retired));
             (row.store as usize, ix)
         }));
+        // Keep the rows of the wanted stores, and replace each store's number with its position.
         found.retain_mut(|(store, _)| {
             let wanted = stores.binary_search_by_key(store, |&(number, _)| number as usize);
             wanted.map(|index| *store = stores[index].1).is_ok()

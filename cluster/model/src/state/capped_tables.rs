@@ -73,6 +73,7 @@ impl Inventory {
     fn fullest_launch(&self) -> CappedTable {
         let totals = &self.recent.launch_totals;
         let limited = totals.largest_first().take(MAX_EXAMINED_LAUNCHES).find_map(|(owners, id)| {
+            // The totals know a launch only by its id, so take its item from any basket (a cart or an order) that counts against it.
             let basket = self.recent.launch_baskets().get(totals.baskets(id).next()?)?;
             let item = basket.units.iter().find(|units| units.launch == id)?.item.as_ref()?;
             self.launch(item).filter(|launch| launch.id == id)?.limit_per_owner?;

@@ -96,6 +96,7 @@ impl FrozenCatalog {
         fold(&filter.words, &mut query);
         let words: Vec<&str> =
             query.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+        // A search for punctuation alone matches nothing, rather than everything.
         if words.is_empty() && !filter.words.trim().is_empty() {
             return Page { items: Vec::new(), next: None };
         }
@@ -121,6 +122,7 @@ impl FrozenCatalog {
         };
         let mut found = (start..end).filter(|&ix| matches(self.entries.get(ix)));
         let page: Vec<u32> = found.by_ref().take(limit).collect();
+        // If another match follows, resume after the page. Otherwise resume after the examined entries, unless the catalog has ended.
         let last_examined = (end < count).then(|| end - 1);
         let next = found.next().and(page.last()).copied().or(last_examined).map(u64::from);
         Page { items: page.into_iter().filter_map(|ix| self.entries.get(ix).view()).collect(), next }
@@ -180,7 +182,7 @@ impl Inventory {
     /// Up to `limit` items of a category for which a store has rows.
     #[must_use]
     pub fn stocked_in_category(&self, store: &StoreId, category: &Reference, limit: usize) -> Vec<ItemId> {
-        let items = self.store_rows_after(store, None).map(|(_, ix)| self.items.text(self.rows.get(ix).item));
+        let items = self.store_rows_after(store, None).map(|(_, ix)| self.item_on(ix));
         items.filter(|item| self.is_in_category(item, category)).take(limit).cloned().collect()
     }
 

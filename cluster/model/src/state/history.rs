@@ -1,3 +1,5 @@
+//! Reads records that are either in memory or in the archive, whose newest records (the *tail*) are in memory too.
+//!
 //! The model does no I/O. A [`History`] therefore records each id that may be on disk. Its caller fetches those and reads again.
 
 use std::cell::RefCell;
@@ -6,6 +8,7 @@ use std::ops::Deref;
 
 use super::{Body, StoredHold};
 use crate::collections::btree::map_of;
+use crate::dedup::StoredOutcome;
 use crate::tables::{Hold, Order, Transfer, holds};
 use crate::{
     ArchiveId, ArchivedRecord, HoldId, HoldView, Inventory, Key, OrderId, OrderQuery, OrderView, Reference,
@@ -95,9 +98,8 @@ impl History<'_> {
             matches(order, hold, &mut RerouteSearches::default()).then_some((order.made_seq, order.id))
         };
         let look_up = |&id: &OrderId| {
-            if let Some(ix) = self.orders.find(id) {
-                let order = self.orders.get(ix);
-                return select(order, self.holds.get(self.holds.find(order.hold)?));
+            if let Some(order) = self.order_record(id) {
+                return select(order, self.hold_record(order.hold)?);
             }
             let Body::Order(order, stored) = self.archived(ArchiveId::Order(id))? else { return None };
             select(&order, &stored.hold)
@@ -117,8 +119,8 @@ impl History<'_> {
             matches(transfer).then(|| (transfer.made_seq, self.transfer_view(transfer)))
         };
         let look_up = |&id: &TransferId| {
-            if let Some(ix) = self.transfers.find(id) {
-                return select(self.transfers.get(ix));
+            if let Some(transfer) = self.transfer_record(id) {
+                return select(transfer);
             }
             let Body::Transfer(transfer) = self.archived(ArchiveId::Transfer(id))? else { return None };
             select(&transfer)
@@ -129,9 +131,9 @@ impl History<'_> {
     /// The units of an item or a kit in an order, on each row that has any.
     #[must_use]
     pub fn units_in_order(&self, order: OrderId, item: &crate::ItemId) -> Vec<crate::ItemUnits> {
-        if let Some(order) = self.orders.find(order).map(|ix| self.orders.get(ix)) {
-            let hold = self.holds.find(order.hold).expect("an order keeps its hold");
-            return self.item_units(order, self.holds.get(hold), item);
+        if let Some(order) = self.order_record(order) {
+            let hold = self.hold_record(order.hold).expect("an order keeps its hold");
+            return self.item_units(order, hold, item);
         }
         let Some(Body::Order(order, stored)) = self.archived(ArchiveId::Order(order)) else {
             return Vec::new();
@@ -143,22 +145,14 @@ impl History<'_> {
     /// The link is stored in a marker, which is an entry in the store events' dedup table.
     #[must_use]
     pub fn order_of_sale(&self, seq: Seq) -> Option<OrderId> {
-        let marker = crate::wire::key::filed_record_id(seq);
-        let document = if let Some(record) = self.events.find(marker) {
-            record.outcome.refers_to()
-        } else {
-            let Body::Event(record) = self.archived(ArchiveId::Event(marker))? else { return None };
-            record.outcome.refers_to()
-        };
-        if let ArchiveId::Order(order) = document? { Some(order) } else { None }
+        let marker = self.event_outcome(crate::wire::key::filed_record_id(seq))?;
+        if let ArchiveId::Order(order) = marker.refers_to()? { Some(order) } else { None }
     }
 
     /// Looks up an order in memory or in the archive, and builds its view only if it `matches`.
     fn order_if(&self, order: OrderId, matches: impl Fn(&Order, &Hold) -> bool) -> Option<OrderView> {
-        if let Some(ix) = self.orders.find(order) {
-            let order = self.orders.get(ix);
-            return matches(order, self.holds.get(self.holds.find(order.hold)?))
-                .then(|| self.order_view(order));
+        if let Some(order) = self.order_record(order) {
+            return matches(order, self.hold_record(order.hold)?).then(|| self.order_view(order));
         }
         let Body::Order(order, stored) = self.archived(ArchiveId::Order(order))? else { return None };
         matches(&order, &stored.hold).then(|| {
@@ -183,13 +177,13 @@ impl History<'_> {
             || matches!(self.archived(ArchiveId::Key(key.id)), Some(Body::Key(record)) if self.now().since(record.at) <= self.config.key_window_ms)
     }
 
-    /// The first and the last ledger record of a store event, if it is known. Both are 0 if it wrote none.
-    pub(super) fn event_records(&self, id: u128) -> Option<(Seq, Seq)> {
+    /// The stored outcome of a store event or a marker, if it is known.
+    pub(super) fn event_outcome(&self, id: u128) -> Option<StoredOutcome> {
         if let Some(record) = self.events.find(id) {
-            return Some(record.outcome.records());
+            return Some(record.outcome.clone());
         }
         let Body::Event(record) = self.archived(ArchiveId::Event(id))? else { return None };
-        Some(record.outcome.records())
+        Some(record.outcome)
     }
 
     fn view_of_hold(&self, StoredHold { hold, block_reason, .. }: StoredHold) -> HoldView {
@@ -203,7 +197,8 @@ impl History<'_> {
             (Some(record), _) => record,
             (None, Some(fetched)) => fetched.as_ref().filter(|record| record.position >= bounds.start)?,
             (None, None) => {
-                if bounds.start <= bounds.covered && !self.archive.is_newer_than_all(id) {
+                let has_records_on_disk = bounds.start <= bounds.covered;
+                if has_records_on_disk && !self.archive.is_newer_than_all(id) {
                     self.missing.borrow_mut().push(id);
                 }
                 return None;

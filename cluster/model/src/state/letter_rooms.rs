@@ -59,6 +59,7 @@ impl Inventory {
     /// How many notices were dropped at a limit, when that last happened, and whether new ones would be dropped too.
     #[must_use]
     pub fn dropped_notices(&self) -> DroppedNotices {
+        // An empty room does not count as full, even if the limits are too low for any notice.
         let is_full =
             |room| self.letter_room_usage(room, None).0 > 0 && !self.has_room_for_letter(room, NOTICE_BYTES);
         let drops_receipt_notices = is_full(LetterRoom::ReceiptNotices) || self.withholds_receipt_notices();

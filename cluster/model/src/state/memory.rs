@@ -16,17 +16,14 @@ impl Inventory {
     /// request of a few bytes can name a hold with a thousand lines, each of which produces a movement and appears in the reply.
     #[must_use]
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
-        let mut search_bytes = 0;
-        let request_bytes: usize = requests
-            .iter()
-            .map(|request| {
-                let (pairs, parts) = self.sourcing_size(&request.command);
-                // Commands are applied one after another, so only one search is in memory.
-                search_bytes = search_bytes.max(pairs * PAIR_BYTES);
-                request.memory_bytes() + (parts + self.kit_lines(&request.command)) * LINE_BYTES
-            })
-            .sum();
-        let request_bytes = request_bytes + search_bytes;
+        let (mut request_bytes, mut search_bytes) = (0, 0);
+        for request in requests {
+            let (pairs, parts) = self.sourcing_size(&request.command);
+            // Commands are applied one after another, so only one search is in memory.
+            search_bytes = search_bytes.max(pairs * PAIR_BYTES);
+            request_bytes += request.memory_bytes() + (parts + self.kit_lines(&request.command)) * LINE_BYTES;
+        }
+        request_bytes += search_bytes;
         let names_record = |request: &Request| {
             matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
         };
@@ -73,12 +70,10 @@ impl Inventory {
         // The nil id stands for one that the node has yet to generate, so no two commands share it.
         created.remove(&Uuid::nil());
         let properties = command.properties();
-        let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
-        let lines = lines
-            + self.kit_lines(command)
-            + command.cart().map_or(0, |cart| {
-                self.lines_of(cart).max(created.get(&cart.uuid()).copied().unwrap_or_default())
-            });
+        let own_lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
+        let lines_of_cart =
+            |cart: HoldId| self.lines_of(cart).max(created.get(&cart.uuid()).copied().unwrap_or(0));
+        let lines = own_lines + self.kit_lines(command) + command.cart().map_or(0, lines_of_cart);
         match properties.target {
             Target::NewHold(hold) => {
                 created.insert(hold.uuid(), lines);
@@ -90,8 +85,7 @@ impl Inventory {
                 self.lines_of(hold).max(*created)
             }
             Target::Order(order) => {
-                let known = self.orders.find(order).map_or(0, |ix| {
-                    let order = self.orders.get(ix);
+                let known = self.order_record(order).map_or(0, |order| {
                     order.payments.len() + order.recorded_lines() + self.lines_of(order.hold)
                 });
                 let payments = usize::from(matches!(
@@ -116,7 +110,7 @@ impl Inventory {
     }
 
     fn lines_of(&self, hold: HoldId) -> usize {
-        self.holds.find(hold).map_or(0, |ix| self.holds.get(ix).lines.len())
+        self.hold_record(hold).map_or(0, |hold| hold.lines.len())
     }
 }
 

@@ -1,6 +1,8 @@
 //! The [`Inventory`] struct, which owns every table, and the methods that only read it.
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
+//!
+//! A *slot*, usually called `ix`, is a record's position in its table. Rows refer to their store and item by *interned* numbers.
 
 mod agreements;
 mod aliases;
@@ -67,9 +69,9 @@ use crate::tables::store_spellings::StoreSpellings;
 use crate::tables::timeline::Timeline;
 use crate::tables::transfers::Transfers;
 use crate::tables::undo::UndoLog;
-use crate::tables::{Hold, Row, RowSlot, Transfer, rows};
+use crate::tables::{Hold, Order, Row, RowSlot, Transfer, rows};
 use crate::version::Rules;
-use crate::{ClusterTime, Config, GroupId, ItemId, StoreId};
+use crate::{ClusterTime, Config, GroupId, HoldId, ItemId, OrderId, StoreId, TransferId};
 
 /// The replicated state, which is the same on every member that has applied the same entries.
 #[derive(Default)]
@@ -149,6 +151,31 @@ impl Inventory {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)
+    }
+
+    /// The slots of a store's rows, in creation order.
+    fn slots_in_store(&self, store: &StoreId) -> &[RowSlot] {
+        self.stores.find(store.as_str()).map_or_default(|store| self.rows.of_store(store))
+    }
+
+    fn store_of(&self, row: RowSlot) -> &StoreId {
+        self.stores.text(self.rows.get(row).store)
+    }
+
+    fn item_on(&self, row: RowSlot) -> &ItemId {
+        self.items.text(self.rows.get(row).item)
+    }
+
+    fn hold_record(&self, id: HoldId) -> Option<&Hold> {
+        self.holds.find(id).map(|ix| self.holds.get(ix))
+    }
+
+    fn order_record(&self, id: OrderId) -> Option<&Order> {
+        self.orders.find(id).map(|ix| self.orders.get(ix))
+    }
+
+    fn transfer_record(&self, id: TransferId) -> Option<&Transfer> {
+        self.transfers.find(id).map(|ix| self.transfers.get(ix))
     }
 
     pub(crate) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {

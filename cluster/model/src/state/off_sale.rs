@@ -130,7 +130,7 @@ impl Inventory {
     /// The stopped item that may affect a hold's units on `row`: the row's own item, or a kit of the hold that contains it.
     /// [`Self::stopped_rows`] determines how many units are affected.
     pub(crate) fn stopped_item_on<'a>(&'a self, hold: &Hold, row: RowSlot) -> Option<&'a ItemId> {
-        let item = self.items.text(self.rows.get(row).item);
+        let item = self.item_on(row);
         if self.is_row_stopped(row) { Some(item) } else { self.stopped_kit_with(self.kits_of(hold), item) }
     }
 
@@ -139,10 +139,10 @@ impl Inventory {
     pub fn stopped_items_of(&self, record: Target<'_>) -> Vec<ItemId> {
         let hold = match record {
             Target::Hold(hold) => Some(hold),
-            Target::Order(order) => self.orders.find(order).map(|ix| self.orders.get(ix).hold),
+            Target::Order(order) => self.order_record(order).map(|order| order.hold),
             _ => None,
         };
-        let Some(hold) = hold.and_then(|id| self.holds.find(id)).map(|ix| self.holds.get(ix)) else {
+        let Some(hold) = hold.and_then(|id| self.hold_record(id)) else {
             return Vec::new();
         };
         let open = hold.lines.iter().filter(|line| line.reserved + line.expired() > 0);
@@ -165,8 +165,8 @@ impl Inventory {
 
     /// The kits of a cart or an order, as they were ordered.
     pub(crate) fn kits_of(&self, hold: &Hold) -> &[(ItemId, Components)] {
-        if let Some(ix) = hold.order.and_then(|order| self.orders.find(order)) {
-            return &self.orders.get(ix).tagged.kits;
+        if let Some(order) = hold.order.and_then(|order| self.order_record(order)) {
+            return &order.tagged.kits;
         }
         if self.catalog.has_kits() { self.recent.cart_kits().list(hold.id) } else { &[] }
     }

@@ -126,8 +126,7 @@ impl Inventory {
     /// A page of up to `limit` of a store's rows. `after` is the previous page's cursor.
     #[must_use]
     pub fn rows_of_store(&self, store: &StoreId, after: Option<u64>, limit: usize) -> Page<RowView> {
-        let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
-        self.page(rows, after, limit)
+        self.page(self.slots_in_store(store), after, limit)
     }
 
     /// A page of up to `limit` of an item's rows across all stores. `after` is the previous page's cursor.
@@ -149,25 +148,19 @@ impl Inventory {
     /// Looks up a hold that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn hold(&self, hold: HoldId) -> Option<HoldView> {
-        self.holds.find(hold).map(|ix| self.hold_view(self.holds.get(ix)))
-    }
-
-    /// Up to `limit` open holds that have a deadline, earliest first.
-    #[must_use]
-    pub fn holds_by_deadline(&self, limit: usize) -> Vec<HoldView> {
-        self.holds.by_deadline().take(limit).map(|hold| self.hold_view(hold)).collect()
+        self.hold_record(hold).map(|hold| self.hold_view(hold))
     }
 
     /// Looks up a transfer that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn transfer(&self, transfer: TransferId) -> Option<TransferView> {
-        self.transfers.find(transfer).map(|ix| self.transfer_view(self.transfers.get(ix)))
+        self.transfer_record(transfer).map(|transfer| self.transfer_view(transfer))
     }
 
     /// Looks up an order that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
-        self.orders.find(order).map(|ix| self.order_view(self.orders.get(ix)))
+        self.order_record(order).map(|order| self.order_view(order))
     }
 
     /// A page of up to `limit` orders, optionally filtered by status. `after` is the previous page's cursor.
@@ -276,9 +269,8 @@ impl Inventory {
         let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
         let review = self.recent.oldest(Class::Reviews).map(|since| since.plus(REVIEW_DELAY_MS));
         let (now_utc, _) = self.clock.utc();
-        let next_change = self.store_records.next_change();
-        let pause = next_change
-            .map(|(at, _)| self.clock.now.plus(at.0.saturating_sub(now_utc.0).max(0).unsigned_abs()));
+        let ms_until = |at: crate::UtcMillis| at.0.saturating_sub(now_utc.0).max(0).unsigned_abs();
+        let pause = self.store_records.next_change().map(|(at, _)| self.clock.now.plus(ms_until(*at)));
         let indexing = self.holds.next_indexing_time();
         [self.next_deadline(), silence, pause, review, indexing, eviction].into_iter().flatten().min()
     }
@@ -286,7 +278,7 @@ impl Inventory {
     /// Whether an order has a due refund that does not wait for a capture.
     #[must_use]
     pub fn has_refund_to_pay(&self, order: OrderId) -> bool {
-        self.orders.find(order).is_some_and(|ix| self.orders.get(ix).has_refund_to_pay())
+        self.order_record(order).is_some_and(Order::has_refund_to_pay)
     }
 
     /// The number of orders with a held refund.
@@ -338,7 +330,7 @@ impl Inventory {
     }
 
     pub(crate) fn order_view(&self, order: &Order) -> OrderView {
-        let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
+        let hold = self.hold_record(order.hold).expect("an order keeps its hold");
         let mut view = order.view(self.hold_view(hold), self.rules());
         let backorders = self.backorders(order, hold);
         if !backorders.is_empty() {
@@ -455,13 +447,13 @@ impl StateReader for Inventory {
     }
 
     fn rows_of_hold(&self, hold: HoldId) -> Vec<RowKey> {
-        let lines = self.holds.find(hold).map(|ix| self.holds.get(ix).lines.iter());
-        lines.into_iter().flatten().map(|line| self.row_key(line.row)).collect()
+        self.hold_record(hold)
+            .map_or_default(|hold| hold.lines.iter().map(|line| self.row_key(line.row)).collect())
     }
 
     fn rows_of_transfer(&self, transfer: TransferId) -> Vec<RowKey> {
-        let found = self.transfers.find(transfer).map(|ix| self.transfers.get(ix));
-        found.map_or_else(Vec::new, |found| [found.from, found.to].map(|row| self.row_key(row)).to_vec())
+        self.transfer_record(transfer)
+            .map_or_default(|found| [found.from, found.to].map(|row| self.row_key(row)).to_vec())
     }
 }
 

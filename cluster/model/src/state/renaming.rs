@@ -12,6 +12,7 @@ impl Inventory {
         if !self.catalog.has_aliases() {
             return None;
         }
+        // Avoid the clone if no id is an alias. A qualified command is always examined, because its options name rows too.
         let mut may_have_alias = matches!(command, Command::Qualified(_));
         command.for_each_id(|id| {
             may_have_alias |= ItemId::verbatim(id).is_ok_and(|item| self.merged_into(&item).is_some());

@@ -95,10 +95,7 @@ impl LineQuery {
         self.line.result.is_some() || self.line.held
     }
 
-    /// Runs the look-up that booking the item's count needs.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// Runs the look-up that booking the item's count needs. Only `read` fails.
     pub fn lookup<E>(&self, read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
         self.count.run(read)
     }
@@ -110,6 +107,7 @@ impl LineQuery {
     ) -> Result<Option<Repetition>, E> {
         let agreed = self.agreed_with.map(Repetition::Agreed);
         let Some(booked) = &self.booked else { return Ok(None) };
+        // If no count with a movement is later, only an agreement (an import that matched the balance) can be, and that is a repetition.
         if !booked.is_superseded() {
             return Ok(agreed.filter(|_| self.count.is_superseded()));
         }
@@ -219,8 +217,8 @@ impl Inventory {
         ids.dedup();
         let mut items = Vec::new();
         for (examined, id) in (1..).zip(ids) {
-            items
-                .extend(self.stocktakes.get(id).and_then(|stocktake| Some((id, select(&stocktake.header)?))));
+            let selected = self.stocktakes.get(id).and_then(|stocktake| select(&stocktake.header));
+            items.extend(selected.map(|item| (id, item)));
             if items.len() >= limit || examined == MAX_EXAMINED {
                 return Scan::new(items, Some(id));
             }
@@ -312,6 +310,7 @@ impl Inventory {
     fn line_query(&self, stocktake: &Stocktake, item: &ItemId) -> LineQuery {
         let mut tallies: Vec<Tally> = stocktake.tallies_of(item).collect();
         let store = &stocktake.header.store;
+        let row = self.find_row(store, item);
         let planned = PlannedCount::of_tallies(stocktake, item, &tallies, self.rules());
         let query = |moment: Moment| self.row_query(store, item, Some(moment.at), moment.seq);
         tallies.sort_by_key(|tally| tally.occurred);
@@ -327,7 +326,7 @@ impl Inventory {
             tallies,
             counted: planned.tallied,
             counted_at: planned.tallied.map(|_| planned.occurred.at),
-            on_hand: self.find_row(store, item).map_or(0, |ix| self.rows.get(ix).on_hand()),
+            on_hand: row.map_or(0, |ix| self.rows.get(ix).on_hand()),
             expected,
             variance,
             moved: 0,
@@ -335,7 +334,6 @@ impl Inventory {
             held: stocktake.late_stage(item) == LateStage::Held,
         };
         let span = ends.filter(|[first, last]| first != last).map(|ends| Box::new(ends.map(query)));
-        let row = self.find_row(store, item);
         let agreed_with = row.and_then(|ix| self.latest_agreement(ix)).map(|it| self.agreements.get(it).run);
         let booked = (planned.tallied.is_some() || stocktake.ignores_repetitions)
             .then(|| self.slot_query(row, Some(planned.occurred.at), planned.occurred.seq));

@@ -1,4 +1,6 @@
-//! The reads with which a node keeps a device's copy of one store current. None depends on the size of the chain.
+//! The reads with which a node keeps a device's copy of one store current. None depends on the number of stores.
+//!
+//! A store's *roster* lists every row that it has ever had. A row's position there never changes, so it serves as a cursor.
 
 use crate::tables::Hold;
 use crate::{
@@ -10,7 +12,7 @@ impl Inventory {
     /// The number of a store's rows.
     #[must_use]
     pub fn store_row_count(&self, store: &StoreId) -> usize {
-        self.stores.find(store.as_str()).map_or(0, |store| self.rows.of_store(store).len())
+        self.slots_in_store(store).len()
     }
 
     /// Examines `limit` of the store's rows from position `from`, and returns the items of those that changed after record `since`, each
@@ -26,36 +28,35 @@ impl Inventory {
         let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
         let changed =
             roster.iter().skip(from).take(limit).filter(|&&ix| self.rows.get(ix).last_seq > since.0);
-        let items = changed
-            .map(|&ix| (self.items.text(self.rows.get(ix).item).clone(), self.extras.get(ix).committed > 0));
+        let items = changed.map(|&ix| (self.item_on(ix).clone(), self.extras.get(ix).committed > 0));
         (items.collect(), Some(from + limit).filter(|&next| next < roster.len()))
     }
 
     /// An order, if it has committed units in `store`.
     #[must_use]
     pub fn order_to_fulfil(&self, store: &StoreId, id: OrderId) -> Option<OrderView> {
-        let order = self.orders.get(self.orders.find(id)?);
-        let hold = self.holds.get(self.holds.find(order.hold)?);
+        let order = self.order_record(id)?;
+        let hold = self.hold_record(order.hold)?;
         (order.is_cleared_to_leave() && self.reserves_in(store, hold)).then(|| self.order_view(order))
     }
 
     /// A hold, if it blocks units in `store`.
     #[must_use]
     pub fn open_block(&self, store: &StoreId, id: HoldId) -> Option<HoldView> {
-        let hold = self.holds.get(self.holds.find(id)?);
+        let hold = self.hold_record(id)?;
         (hold.kind == HoldKind::Block && self.reserves_in(store, hold)).then(|| self.hold_view(hold))
     }
 
     /// Whether a hold is a block, or may have been one because it is no longer in memory.
     #[must_use]
     pub fn may_be_block(&self, id: HoldId) -> bool {
-        self.holds.find(id).is_none_or(|ix| self.holds.get(ix).kind == HoldKind::Block)
+        self.hold_record(id).is_none_or(|hold| hold.kind == HoldKind::Block)
     }
 
     /// A transfer and its cursor in [`Self::scan_transfers`], if it has goods in transit to `store`.
     #[must_use]
     pub fn transfer_to(&self, store: &StoreId, id: TransferId) -> Option<(u64, TransferView)> {
-        let transfer = self.transfers.get(self.transfers.find(id)?);
+        let transfer = self.transfer_record(id)?;
         let view = self.transfer_view(transfer);
         let is_in_transit = view.status == TransferStatus::Shipped && !view.is_request();
         (is_in_transit && view.to == *store).then_some((transfer.made_seq, view))
@@ -72,7 +73,7 @@ impl Inventory {
     ) -> Scan<(ItemId, Vec<(crate::Seq, i64)>)> {
         let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
         let of_item = |(position, &slot): (usize, &crate::tables::slots::RowSlot)| {
-            let ids = self.ids_of(self.items.text(self.rows.get(slot).item));
+            let ids = self.ids_of(self.item_on(slot));
             let slots = Vec::from_iter(ids.iter().filter_map(|id| self.row_slot(store, id)));
             let heads =
                 slots.iter().map(|&ix| (crate::Seq(self.rows.get(ix).last_seq), self.rows.get(ix).on_hand()));
@@ -104,7 +105,7 @@ impl Inventory {
     }
 
     fn reserves_in(&self, store: &StoreId, hold: &Hold) -> bool {
-        hold.reserved_lines().any(|(row, _)| self.stores.text(self.rows.get(row).store) == store)
+        hold.reserved_lines().any(|(row, _)| self.store_of(row) == store)
     }
 
     /// A counter of the catalog's changes, from model version 8 on.

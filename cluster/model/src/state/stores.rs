@@ -66,6 +66,7 @@ impl Inventory {
     pub(crate) fn truncate_stores(&mut self, len: usize) {
         for number in len..self.stores.len() {
             let store = self.stores.text(u32::try_from(number).expect("fewer than 2^32 stores"));
+            // A store that sends heartbeats is known without being interned, so its spelling stays.
             if self.monitors.get(store).is_none() {
                 self.store_spellings.remove(store);
             }

@@ -43,7 +43,7 @@ impl Inventory {
     /// Whether `store` has at least one stock row.
     #[must_use]
     pub fn has_store(&self, store: &StoreId) -> bool {
-        self.stores.find(store.as_str()).is_some_and(|store| !self.rows.of_store(store).is_empty())
+        !self.slots_in_store(store).is_empty()
     }
 
     /// The number of stores that have at least one stock row.

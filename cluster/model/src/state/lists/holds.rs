@@ -1,4 +1,7 @@
 //! The list of holds, which includes carts and blocks.
+//!
+//! There are two indexes. `apply` maintains the one of open blocks and order holds. The *lazy* one has the others, such as carts, and is
+//! updated only when a list needs it, so that reserving does not pay for it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -141,6 +144,7 @@ impl Inventory {
         let candidates = candidates.map(|((at, made_seq), ix)| (HoldCursor { at: at.0, made_seq }, ix));
         scan_by_lines(candidates, limit, |ix| {
             let hold = self.holds.get(ix);
+            // The hold of a transfer request is not listed. It has no deadline, so holds with one need no look-up.
             let is_match = classes & class(hold.status(), hold.kind) != 0
                 && filter.owner.is_none_or(|owner| is_owned_by(hold, owner, filter.ignores_case))
                 && has_line(hold)

@@ -27,6 +27,7 @@ impl Inventory {
             return None;
         }
         let parts = self.stocked_components(item);
+        // Only a store with a row for the kit's first component can have a whole kit, so those rows select the stores.
         let first = parts.as_ref().and_then(|parts| parts.first()).map_or(item, |(part, _)| part);
         if self.item_tags(first).untracked {
             return None;
@@ -65,7 +66,7 @@ impl Inventory {
         limit: usize,
         select: impl Fn(&ItemId) -> Option<T>,
     ) -> Scan<T> {
-        scan(self.store_rows_after(store, after), limit, |ix| select(self.items.text(self.rows.get(ix).item)))
+        scan(self.store_rows_after(store, after), limit, |ix| select(self.item_on(ix)))
     }
 
     /// Up to `limit` items that have a row in one of `stores` and `text` in their id, but no catalog entry. They are ordered by when they

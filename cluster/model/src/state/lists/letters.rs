@@ -64,6 +64,7 @@ impl Inventory {
         query: &LetterGroupQuery<'_>,
         limit: usize,
     ) -> (Vec<LetterGroupView>, bool) {
+        // The index covers all stores, so for one store build a temporary one.
         let mut of_store = LetterGroups::default();
         let mut is_complete = true;
         if let Some(store) = query.store {
@@ -78,6 +79,7 @@ impl Inventory {
             (key.is_from_store || !query.only_from_stores)
                 && query.cause.is_none_or(|cause| cause == key.cause)
         });
+        // Merge the index's groups whose barcodes are forms of the same code, or scale labels of the same item.
         let mut merged = BTreeMap::<_, (GroupKey, Vec<&Members>)>::new();
         for (key, members) in candidates.by_ref().take(MAX_EXAMINED) {
             let key = self.without_label_contents(key.clone());

@@ -136,6 +136,7 @@ impl Inventory {
     fn on_rows(&self, stores: Option<&[StoreId]>, item: Option<&ItemId>) -> Option<Condition> {
         Some(match (stores, item.map(|item| self.items.find(item.as_str()))) {
             (None, None) => return None,
+            // No store has ever had the item, and an empty condition matches nothing.
             (_, Some(None)) => Vec::new(),
             (Some(stores), None) => self.in_stores(stores, |store| Facet::Store(store).only()),
             (Some(stores), Some(Some(item))) => {

@@ -157,7 +157,7 @@ impl Inventory {
         let matches = self.order_test(query);
         scan_by_lines(candidates, limit, |ix| {
             let order = orders.get(ix);
-            let Some(hold) = self.holds.find(order.hold).map(|ix| self.holds.get(ix)) else {
+            let Some(hold) = self.hold_record(order.hold) else {
                 return (1, None);
             };
             let view = matches(order, hold, searches).then(|| self.order_view(order));
@@ -228,6 +228,7 @@ impl Inventory {
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
         let rerouting = order.progress().rerouting.as_ref();
         let group = rerouting.and_then(|rerouting| self.rerouting_groups.find(rerouting.group.as_str()));
+        // 0 stands for no group, or for one whose number does not fit.
         let group = group.and_then(|number| u16::try_from(number + 1).ok()).unwrap_or(0);
         let facets = self.hold_facets(hold, false).map(|facet| match facet {
             Facet::Row { item, store, .. } => Facet::Row { item, store, group },

@@ -123,7 +123,7 @@ impl Inventory {
         store: &StoreId,
         after: Option<u64>,
     ) -> impl Iterator<Item = (u64, RowSlot)> + use<'_> {
-        let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
+        let rows = self.slots_in_store(store);
         let number = |ix: RowSlot| self.rows.get(ix).number.get();
         let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
         rows[start..].iter().map(move |&ix| (number(ix), ix))
@@ -151,6 +151,7 @@ impl Inventory {
         }
         let rows = merge(self.oversold.candidates(WITH_MOVABLE_ORDERS, &[]), 0).flat_map(|(_, ix)| {
             self.movable_orders_on(ix).filter_map(move |(facet, orders)| match facet {
+                // A facet's `group` is the interned number plus one. With 0 the group is unknown, so the orders remain candidates.
                 Facet::Row { group: group @ 1.., .. } => {
                     let group = self.rerouting_groups.text(u32::from(group) - 1);
                     self.may_have_reroute_target(ix, group, orders).then_some(facet)

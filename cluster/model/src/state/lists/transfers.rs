@@ -99,17 +99,17 @@ impl Inventory {
     pub(in crate::state) fn transfer_test(&self, filter: &TransferFilter<'_>) -> impl Fn(&Transfer) -> bool {
         let is_wanted = self.row_test(filter.stores, None);
         let has_item = self.row_test(None, filter.item);
-        let store_of = move |row: RowSlot| self.stores.text(self.rows.get(row).store);
         move |transfer| {
             let references = filter.possible_reference.zip(transfer.tagged.reference.as_ref());
             let is_expected_before = |before: UtcMillis| transfer.expected_at().is_some_and(|at| at < before);
+            let is_sent_from = |from| !transfer.is_delivery() && self.store_of(transfer.from) == from;
             filter.classes() & class_of(transfer) != 0
                 && (is_wanted(transfer.from) || is_wanted(transfer.to))
                 && has_item(transfer.to)
                 && filter.from_supplier.is_none_or(|wanted| wanted == transfer.is_delivery())
-                && filter.from.is_none_or(|from| !transfer.is_delivery() && store_of(transfer.from) == from)
+                && filter.from.is_none_or(is_sent_from)
                 && references.is_none_or(|(wanted, kept)| wanted == kept)
-                && filter.to.is_none_or(|to| store_of(transfer.to) == to)
+                && filter.to.is_none_or(|to| self.store_of(transfer.to) == to)
                 && filter.expected_before.is_none_or(is_expected_before)
         }
     }
@@ -118,9 +118,9 @@ impl Inventory {
     #[inline]
     #[must_use]
     pub fn is_request_hold(&self, hold: crate::HoldId) -> bool {
-        let request = || self.transfers.find(hold.as_request()).map(|ix| self.transfers.get(ix));
+        let is_open_request = |transfer: &Transfer| transfer.is_request() && transfer.ended_at.is_none();
         self.transfers.has_open_requests()
-            && request().is_some_and(|transfer| transfer.is_request() && transfer.ended_at.is_none())
+            && self.transfer_record(hold.as_request()).is_some_and(is_open_request)
     }
 
     /// The slots of the open transfers and requests to or from a row, in creation order.

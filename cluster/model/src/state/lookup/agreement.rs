@@ -61,10 +61,7 @@ impl Inventory {
 }
 
 impl AgreementQuery {
-    /// Finds the entries that agree. `read` returns the ledger record with a given sequence number.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// Finds the entries that agree. `read` returns the ledger record with a given sequence number. Only `read` fails.
     pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<AgreedRows, E> {
         let settled = if self.rows.is_empty() { Seq(0) } else { self.last_record_before_run(&mut read)? };
         let mut slots = Vec::with_capacity(self.rows.len());
@@ -80,6 +77,7 @@ impl AgreementQuery {
         }
         slots.sort_unstable();
         slots.dedup();
+        // The slots are delta-encoded to keep the log entry small: 3, 4, 9 becomes 3, 1, 5.
         let gaps = slots.into_iter().scan(0, |previous, slot| Some(slot - std::mem::replace(previous, slot)));
         Ok(AgreedRows { slot_gaps: gaps.collect(), ..self.result.clone() })
     }

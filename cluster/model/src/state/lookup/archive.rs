@@ -63,9 +63,11 @@ impl Inventory {
     /// Appends to `ids` every id that the leader must look up in the archive for `request`, given a look-up that covers positions up to
     /// `covered`. Omits ids that `apply` finds in memory or that were never archived. See also [`ArchivedRecord::refers_to`].
     pub fn ids_to_look_up(&self, request: &Request, covered: Seq, ids: &mut Vec<ArchiveId>) {
-        if covered < self.archive.bounds().start {
+        let is_nothing_on_disk = covered < self.archive.bounds().start;
+        if is_nothing_on_disk {
             return;
         }
+        // The request's idempotency key, the record that its stored reply shows, and its event id.
         let key = request.key.map(|key| ArchiveId::Key(key.id));
         let key_target = request.key.and_then(|key| match self.keys.find(key.id) {
             Some(record) => record.outcome.refers_to(),
@@ -73,9 +75,11 @@ impl Inventory {
         });
         let event =
             request.command.event().map(|(store, event)| ArchiveId::Event(event_key(store, event, 0).id));
+        // The markers that the command reads. A caller who may void only its own events needs the marker of the event's sender.
         let own_event = request.command.voided_event().filter(|_| request.command.options().tagged.own_only);
         let sender = own_event.and_then(|event| self.sender_marker(event, request.actor.as_ref()));
         let markers = self.markers_of(&request.command).chain(sender).map(ArchiveId::Event);
+        // The orders, transfers and blocks that it may change, with the markers that point to them.
         let documents = self.document_markers(&request.command).into_iter().flat_map(|marker| {
             let id = ArchiveId::Event(marker);
             let document = match self.events.find(marker) {
@@ -153,12 +157,12 @@ impl Inventory {
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
         let voided =
             command.voided_event().and_then(|id| self.recent.events().get(self.recent.chain(id).last()?));
-        let rung_up = order_reference(command, self.rules())
-            .map_or_else(Vec::new, |(store, reference)| self.orders_for_till_reference(store, reference));
+        let till_orders = order_reference(command, self.rules())
+            .map_or_default(|(store, reference)| self.orders_for_till_reference(store, reference));
         command
             .named_records()
             .chain(voided.map_or_else(|| self.deliveries_of(command), |event| self.documents_of_event(event)))
-            .chain(rung_up.into_iter().map(ArchiveId::Order))
+            .chain(till_orders.into_iter().map(ArchiveId::Order))
     }
 
     /// The orders that a till's sale or return with `reference` may belong to. Tries the reference as given, then trimmed, in upper case

@@ -3,6 +3,9 @@
 //!
 //! [`Inventory::count_query`] copies what it needs from the state in constant time. [`CountQuery::run`] then walks the row's
 //! movements backwards through a reader that the caller supplies, so it holds no lock and does no I/O of its own.
+//!
+//! Say that a shelf is counted as 10 at 9:00, 2 units are sold at 9:30, and the count arrives at 10:00. The look-up finds that the count
+//! does not include the sale, so on hand becomes 8.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,9 +27,13 @@ pub const MAX_LOOKUP_MOVEMENTS: u64 = 50_000;
 /// of its row's state.
 #[derive(Debug, Clone, Copy)]
 pub struct CountQuery {
+    /// When the count was taken, according to its sender.
     stated: Option<UtcMillis>,
+    /// The last ledger record that the count includes, according to its sender.
     as_of_seq: Option<Seq>,
+    /// Whether `as_of_seq` is only how far the sender had read the ledger, so that the count may include later records too.
     seq_is_last_seen: bool,
+    /// The last ledger record when the query was made.
     read_at: Seq,
     ledger_start: Seq,
     /// An upper bound on the commit time of every record that was trimmed from the ledger.
@@ -92,8 +99,9 @@ impl Inventory {
         stated: Option<UtcMillis>,
         as_of_seq: Option<Seq>,
     ) -> CountQuery {
-        let mut query = self.slot_query(self.find_row(store, item), stated, as_of_seq);
-        if let Some((row, ix)) = query.row.as_mut().zip(self.find_row(store, item)) {
+        let slot = self.find_row(store, item);
+        let mut query = self.slot_query(slot, stated, as_of_seq);
+        if let Some((row, ix)) = query.row.as_mut().zip(slot) {
             row.times.latest_count = self.latest_count(ix);
         }
         query
@@ -128,10 +136,7 @@ impl Inventory {
 
 impl CountQuery {
     /// Reads the ledger to find which of the row's stock changes the count already includes. `read` returns the ledger record with
-    /// a given sequence number; it is only called for records that the ledger held when the query was made.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// a given sequence number; it is only called for records that the ledger held when the query was made. Only `read` fails.
     pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
         let time = match (self.stated, self.as_of_seq) {
             (_, Some(seq)) if seq > self.read_at => return Ok(CountLookup::SeqAhead),
@@ -154,6 +159,7 @@ impl CountQuery {
         };
         let history = match self.row {
             None => RowHistory::CreatedLater,
+            // A later count supersedes this one, so the row's history does not matter.
             Some(row) if row.times.latest_count.is_some_and(|latest| time.is_before(latest, self.clock)) => {
                 RowHistory::Skipped
             }
@@ -194,7 +200,8 @@ impl CountQuery {
             let taken = time_of(&movement);
             if is_count && !withdrawn.contains(&next) && CountTime::Stated(time).is_before(taken, self.clock)
             {
-                if movement.qty != 0 || !tags.is_some_and(|tags| tags.book_entry) {
+                let is_repetition = movement.qty == 0 && tags.is_some_and(|tags| tags.book_entry);
+                if !is_repetition {
                     break;
                 }
                 if latest.is_none_or(|(_, latest)| latest.is_before(taken, self.clock)) {
@@ -277,6 +284,7 @@ impl CountQuery {
         // The reversal of a change without a stated time is on the same side of the count as that change, which is yet to be read.
         let mut reversals: BTreeMap<Seq, i128> = BTreeMap::new();
         loop {
+            // Decide whether the movement `next` and the older ones still matter, and whether they can be read.
             if self.as_of_seq.is_some_and(|seq| next <= seq) {
                 unstated_are_after = false;
                 if self.stated.is_none() {
@@ -289,6 +297,7 @@ impl CountQuery {
                 break;
             }
             if next < self.ledger_start {
+                // The rest is trimmed. That is harmless only if all of it certainly precedes the count.
                 if self.as_of_seq.is_none() && !stated_may_be_after && self.commit_time(next, read)?.1 <= time
                 {
                     break;
@@ -303,6 +312,7 @@ impl CountQuery {
                 // A row's chain holds only movements, so this ledger is corrupt. The audit reports that.
                 return Ok(RowHistory::OutOfReach { oldest: next.next() });
             };
+            // A row that was created by renaming another one continues that row's history.
             if let Some(before_rename) = movement.tagged().and_then(|tagged| tagged.continues) {
                 next = before_rename;
                 continue;
@@ -313,6 +323,7 @@ impl CountQuery {
                 }
                 break;
             }
+            // Decide on which side of the count the movement occurred. A misdated one was stamped by a clock that was ahead.
             let is_misdated = self.corrected_commit_time(&movement).is_some_and(|at| at <= time);
             let is_committed_before = is_misdated || movement.at_utc <= time;
             if self.as_of_seq.is_none() && is_committed_before {
@@ -329,6 +340,7 @@ impl CountQuery {
                     *reversals.entry(reversal.of).or_default() += i128::from(movement.goods_moved());
                     false
                 }
+                // The sender had not read this movement, but saw its effect on the shelf. A sale that left the goods there had none.
                 (None, None)
                     if self.seq_is_last_seen && is_committed_before && !movement.is_sale_on_books() =>
                 {

@@ -1,15 +1,14 @@
-//! The part of a reversal's look-up that works out what a row would be without one of its counts. Called by `reversal_lookup`.
+//! The part of a reversal's look-up that works out what a row would be without one of its counts. Called by `reversal`.
 //!
 //! A count does more than correct the balance: it absorbs every change that occurred before it and is reported later. Without it, on
 //! hand is what the latest remaining count saw, plus the changes that this one does not include.
 
 use std::collections::BTreeSet;
 
-use super::reversal::Stop;
+use super::reversal::{ReadLedger, Stop};
 use crate::types::ledger::reversal::CountWithdrawal;
 use crate::{
-    CountTime, MAX_LOOKUP_MOVEMENTS, Movement, MovementKind, Original, ReasonCode, Record, RowHead, Seq,
-    StatedCount,
+    CountTime, MAX_LOOKUP_MOVEMENTS, Movement, MovementKind, Original, ReasonCode, RowHead, StatedCount,
 };
 
 /// Computes how withdrawing `count` changes its row: the correction to on hand, and the count that becomes the latest. Returns `None` if a
@@ -18,8 +17,9 @@ pub(in crate::state) fn look_up<E>(
     count: &Movement,
     head: RowHead,
     is_void: bool,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    read: &mut impl ReadLedger<E>,
 ) -> Result<Option<CountWithdrawal>, Stop<E>> {
+    // A later import that matched the row's balance (an *agreement*) supersedes the count, although it wrote no movement.
     if head.agreed.is_some_and(|agreed| time_of(count).is_before(agreed, head.clock)) {
         return Ok(None);
     }
@@ -35,6 +35,7 @@ pub(in crate::state) fn look_up<E>(
             Err(Stop::OutOfReach) if next < count.seq => break,
             record => record?.into_movement().ok_or(Stop::OutOfReach)?,
         };
+        // A movement that was committed by the time of the latest remaining count cannot be a later count, and neither can older ones.
         let is_too_old =
             next < count.seq && latest.is_some_and(|(_, time)| movement.at_utc <= time.recorded_utc());
         let before_rename =
@@ -65,6 +66,7 @@ pub(in crate::state) fn look_up<E>(
     let on_hand = if let Some((None, agreed)) = latest {
         on_hand_by_agreement(count, agreed, head, read)?
     } else if let Some(stated) = latest.and(stated(base)).filter(|stated| stated.is_superseded) {
+        // The count was superseded when it arrived and never set the balance, so start from the quantity that it stated.
         let changed = i128::from(head.query.changed_since(stated.time, read)?.ok_or(Stop::OutOfReach)?);
         // If a stocktake found nothing, the row must still have had the units that have left it since.
         if stated.counted == 0 && is_superseded_tally(base) {
@@ -73,6 +75,7 @@ pub(in crate::state) fn look_up<E>(
             i128::from(stated.counted) - i128::from(base.deficit()) + changed
         }
     } else {
+        // Start from the balance at `base`, and add the newer changes that the remaining count does not include.
         let mut on_hand =
             i128::from(base.on_hand()) - i128::from(if latest.is_some() { 0 } else { base.qty });
         for change in movements[..position].iter().filter(|movement| movement.goods_moved() != 0) {
@@ -94,7 +97,7 @@ fn on_hand_by_agreement<E>(
     count: &Movement,
     time: CountTime,
     head: RowHead,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    read: &mut impl ReadLedger<E>,
 ) -> Result<i128, Stop<E>> {
     // The walk must pass these: later counts that were in effect at this point, and changes whose correction it has already met.
     let mut pending = BTreeSet::from([count.seq]);
@@ -155,10 +158,7 @@ fn supersedes(other: &Movement, count: &Movement, head: RowHead) -> bool {
 }
 
 /// Describes when `change` occurred, for comparison with a count. A reversal is dated like the movement that it reverses.
-fn occurrence<E>(
-    change: &Movement,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
-) -> Result<Original, Stop<E>> {
+fn occurrence<E>(change: &Movement, read: &mut impl ReadLedger<E>) -> Result<Original, Stop<E>> {
     let mut original = Original::of(change, None, false).with_rebooking_fields(change);
     if let Some(reversal) = change.reversal() {
         (original.seq, original.committed_at) = (reversal.of, reversal.occurred_at);

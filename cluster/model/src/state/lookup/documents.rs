@@ -81,7 +81,7 @@ impl Inventory {
 
     /// The deliveries with the same destination row and reference as transfer `id`, or `None` if it has no known reference.
     pub(crate) fn deliveries_sharing_reference(&self, id: TransferId) -> Option<Vec<ArchiveId>> {
-        let (to, reference) = match self.transfers.find(id).map(|ix| self.transfers.get(ix)) {
+        let (to, reference) = match self.transfer_record(id) {
             Some(transfer) => (transfer.to, transfer.tagged.reference.as_ref()?),
             None => self.recent.shared_references().get(id).map(|(to, reference)| (*to, reference))?,
         };

@@ -16,7 +16,9 @@ pub struct ReversalQuery {
     wanted: Wanted,
     read_at: Seq,
     ledger_start: Seq,
+    /// Whether the caller of a reversal has asked to withdraw a count.
     withdraws_count: bool,
+    /// Whether the model version has [`ReversalLookup::Tagged`], whose originals can be booked again.
     is_tagged: bool,
 }
 
@@ -72,13 +74,16 @@ impl History<'_> {
         let wanted = match command.plain() {
             Command::Reverse(reverse) => self.wanted_record(reverse.seq),
             command => {
+                // A void may void another void. The movements are those of the event at the end of that chain.
                 let id = self.recent.chain(command.voided_event()?).last()?;
                 match self.recent.events().get(id).map(|event| &event.booked[..]) {
+                    // Withdrawing a count needs the row's history, so a count is read from the ledger even if it is tracked.
                     Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Event(seq, seq),
                     Some(booked) => Wanted::Known(booked.to_vec()),
-                    None => self
-                        .event_records(id)
-                        .map_or(Wanted::UnknownEvent(id), |(first, last)| Wanted::Event(first, last)),
+                    None => match self.event_outcome(id).map(|outcome| outcome.records()) {
+                        Some((first, last)) => Wanted::Event(first, last),
+                        None => Wanted::UnknownEvent(id),
+                    },
                 }
             }
         };
@@ -107,11 +112,12 @@ pub(in crate::state) enum Stop<E> {
     Failed(E),
 }
 
+/// Reads a ledger record. A record that has been trimmed is [`Stop::OutOfReach`].
+pub(in crate::state) trait ReadLedger<E>: FnMut(Seq) -> Result<Record, Stop<E>> {}
+
+impl<E, F: FnMut(Seq) -> Result<Record, Stop<E>>> ReadLedger<E> for F {}
 impl ReversalQuery {
-    /// Finds the original movements. `read` returns a ledger record, and `head` the current state of a movement's row.
-    ///
-    /// # Errors
-    /// The first error of `read`.
+    /// Finds the original movements. `head` returns the current state of a movement's row, and `read` a ledger record. Only `read` fails.
     pub fn run<E>(
         &self,
         mut read: impl FnMut(Seq) -> Result<Record, E>,
@@ -131,29 +137,7 @@ impl ReversalQuery {
             Wanted::Event(first, last) => event_movements(first, last, &mut read),
         };
         let originals = movements.and_then(|movements| {
-            let original_of = |movement: &Movement| {
-                let head = head(movement);
-                let mut original = trace(movement, head, &mut read)?;
-                let is_void = self.is_tagged && matches!(self.wanted, Wanted::Event(..));
-                let is_withdrawn =
-                    (is_void || self.withdraws_count) && movement.kind == MovementKind::Counted;
-                if let Some(head) =
-                    head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
-                {
-                    // A void, or undoing a stocktake, also withdraws a superseded count, so that it cannot take effect again later.
-                    let withdraws_idle = is_void || count_withdrawal::is_superseded_tally(movement);
-                    let idle =
-                        CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
-                    let found = count_withdrawal::look_up(movement, head, is_void, &mut read)?;
-                    original.withdrawal = found.or(withdraws_idle.then_some(idle)).map(Box::new);
-                }
-                if self.is_tagged {
-                    original = original.with_rebooking_fields(movement);
-                    original.tagged.read_at = self.read_at;
-                }
-                Ok(original)
-            };
-            movements.iter().map(original_of).collect()
+            movements.iter().map(|movement| self.original_of(movement, head(movement), &mut read)).collect()
         });
         match originals {
             Ok(originals) if self.is_tagged => Ok(ReversalLookup::Tagged(originals)),
@@ -163,13 +147,38 @@ impl ReversalQuery {
         }
     }
 
+    /// Describes `movement` for the reversal. For a count that is to be withdrawn, this includes how its row changes.
+    fn original_of<E>(
+        &self,
+        movement: &Movement,
+        head: Option<RowHead>,
+        read: &mut impl ReadLedger<E>,
+    ) -> Result<Original, Stop<E>> {
+        let mut original = trace(movement, head, read)?;
+        let is_void = self.is_tagged && matches!(self.wanted, Wanted::Event(..));
+        let is_withdrawn = (is_void || self.withdraws_count) && movement.kind == MovementKind::Counted;
+        let is_reversible = original.row_number.is_some() && !original.is_reversed;
+        if is_withdrawn
+            && is_reversible
+            && let Some(head) = head
+        {
+            // A void, or undoing a stocktake, also withdraws a superseded count, so that it cannot take effect again later.
+            let withdraws_superseded = is_void || count_withdrawal::is_superseded_tally(movement);
+            let no_change =
+                CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
+            let found = count_withdrawal::look_up(movement, head, is_void, read)?;
+            original.withdrawal = found.or(withdraws_superseded.then_some(no_change)).map(Box::new);
+        }
+        if self.is_tagged {
+            original = original.with_rebooking_fields(movement);
+            original.tagged.read_at = self.read_at;
+        }
+        Ok(original)
+    }
+
     /// The movements of an event whose dedup record has only its last sequence number. A receipt or sale that exceeded its delivery or
     /// order was booked in several movements, and the last one links to the first.
-    fn event_ending_at<E>(
-        &self,
-        last: Seq,
-        read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
-    ) -> Result<Vec<Movement>, Stop<E>> {
+    fn event_ending_at<E>(&self, last: Seq, read: &mut impl ReadLedger<E>) -> Result<Vec<Movement>, Stop<E>> {
         let named = self.named_by(last, read)?;
         let excess = named
             .last()
@@ -182,11 +191,7 @@ impl ReversalQuery {
 
     /// The movements to reverse when a client names record `seq`. Clients know a command by its last record, which may be an order event or
     /// the correction of a change that a count already includes. Those lead back to the movements of goods.
-    fn named_by<E>(
-        &self,
-        seq: Seq,
-        read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
-    ) -> Result<Vec<Movement>, Stop<E>> {
+    fn named_by<E>(&self, seq: Seq, read: &mut impl ReadLedger<E>) -> Result<Vec<Movement>, Stop<E>> {
         Ok(match read(seq)? {
             // A correction is not a count, and a client that withdraws a count does not mean to reverse a sale.
             Record::Movement(correction)
@@ -206,49 +211,51 @@ impl ReversalQuery {
                 Vec::from_iter(original)
             }
             Record::Movement(movement) => vec![movement],
-            Record::Order(event) => {
-                let mut movements = Vec::new();
-                for seq in (1..event.seq.0).rev() {
-                    match read(Seq(seq))? {
-                        Record::Movement(movement) if belongs_to(&movement, &event) => {
-                            movements.push(movement);
-                        }
-                        // The block of a return lies between its receipts and its order event.
-                        Record::Movement(movement)
-                            if movement.kind == MovementKind::Blocked
-                                && event.kind == OrderEventKind::Returned
-                                && movements.is_empty() => {}
-                        _ => break,
-                    }
-                    if event.detail.as_ref().is_some_and(|detail| detail.lines.len() == movements.len()) {
-                        break;
-                    }
-                }
-                movements.reverse();
-                movements
-            }
+            Record::Order(event) => movements_of_order_event(&event, read)?,
         })
     }
+}
+
+/// The movements of an order event's goods, oldest first. They directly precede the event in the ledger, one for each of its lines.
+fn movements_of_order_event<E>(
+    event: &OrderEvent,
+    read: &mut impl ReadLedger<E>,
+) -> Result<Vec<Movement>, Stop<E>> {
+    let mut movements = Vec::new();
+    for seq in (1..event.seq.0).rev() {
+        match read(Seq(seq))? {
+            Record::Movement(movement) if belongs_to(&movement, event) => movements.push(movement),
+            // The block of a return lies between its receipts and its order event.
+            Record::Movement(movement)
+                if movement.kind == MovementKind::Blocked
+                    && event.kind == OrderEventKind::Returned
+                    && movements.is_empty() => {}
+            _ => break,
+        }
+        if event.detail.as_ref().is_some_and(|detail| detail.lines.len() == movements.len()) {
+            break;
+        }
+    }
+    movements.reverse();
+    Ok(movements)
 }
 
 /// The movements from `first` to `last` that carry a store event's id. Other records in that range are skipped.
 fn event_movements<E>(
     first: Seq,
     last: Seq,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    read: &mut impl ReadLedger<E>,
 ) -> Result<Vec<Movement>, Stop<E>> {
-    (first.0..=last.0)
-        .filter_map(|seq| read(Seq(seq)).map(Record::into_movement).transpose())
-        .filter(|movement| movement.as_ref().map_or(true, |movement| movement.event().is_some()))
-        .collect()
+    let mut movements = Vec::new();
+    for seq in first.0..=last.0 {
+        movements.extend(read(Seq(seq))?.into_movement().filter(|movement| movement.event().is_some()));
+    }
+    Ok(movements)
 }
 
 /// Follows the links of a movement from model version 8 on to the movements that are reversed as one: a correction leads to the movement
 /// that it corrects, and a kit, or the corrected movement of an order, to all of its lines.
-fn linked_to<E>(
-    named: Movement,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
-) -> Result<Vec<Movement>, Stop<E>> {
+fn linked_to<E>(named: Movement, read: &mut impl ReadLedger<E>) -> Result<Vec<Movement>, Stop<E>> {
     let (last, links) = (named.seq, named.tagged().cloned().unwrap_or_default());
     let corrected = links.corrects.filter(|_| named.is_already_counted_correction());
     let named = match corrected {
@@ -289,10 +296,11 @@ fn belongs_to(movement: &Movement, event: &OrderEvent) -> bool {
 fn trace<E>(
     movement: &Movement,
     head: Option<RowHead>,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    read: &mut impl ReadLedger<E>,
 ) -> Result<Original, Stop<E>> {
     let removed = || Ok(Original::of(movement, None, false));
     let Some(head) = head else { return removed() };
+    // Each movement raises the row's version by one, so exactly `later` steps must lead back to `movement` if the row is the same.
     let Some(later) = head.version.checked_sub(movement.version) else { return removed() };
     if later > MAX_LOOKUP_MOVEMENTS {
         return Err(Stop::OutOfReach);

@@ -54,6 +54,7 @@ fn sets(parts: &[Part<'_>], figure: Figure) -> u64 {
 /// Distributes the `wanted` units of each component over its rows, up to each row's `figure`. The first pass takes only units that form
 /// complete kits within one store, and the second takes the rest.
 fn spread(parts: &[Part<'_>], figure: Figure, wanted: impl Fn(&Part<'_>) -> u64) -> BTreeMap<RowSlot, u64> {
+    // For each store, the units of each component, in the order of `parts`.
     let mut in_stores = BTreeMap::<&StoreId, Vec<u64>>::new();
     for (position, part) in parts.iter().enumerate() {
         for &(_, store, units) in &part.lines {
@@ -112,10 +113,12 @@ impl Inventory {
             let order = self.order_with(hold);
             let mut lines = self.totals_on_rows(order, hold);
             let stopped = self.stopped_units_in_lines(order, hold, &mut lines);
-            rows.retain(|&row, found| {
-                let units = stopped.get(&row).filter(|units| units.open > 0);
-                units.map(|share| *found = (share.item.clone(), lines[&row].open - share.open)).is_some()
-                    || self.is_row_stopped(row)
+            rows.retain(|&row, found| match stopped.get(&row) {
+                Some(share) if share.open > 0 => {
+                    *found = (share.item.clone(), lines[&row].open - share.open);
+                    true
+                }
+                _ => self.is_row_stopped(row),
             });
         }
         rows
@@ -128,7 +131,8 @@ impl Inventory {
         order: &Order,
         left: &BTreeMap<RowSlot, u64>,
     ) -> BTreeMap<RowSlot, ItemId> {
-        let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
+        let hold = self.hold_record(order.hold).expect("an order keeps its hold");
+        // Reconstruct the lines as they were before the hand-over.
         let mut before = self.totals_on_rows(Some(order), hold);
         for (&row, &qty) in left {
             let units = before.entry(row).or_default();
@@ -204,11 +208,7 @@ impl Inventory {
     }
 
     fn order_with(&self, hold: &Hold) -> Option<&Order> {
-        Some(self.orders.get(self.orders.find(hold.order?)?))
-    }
-
-    fn item_on(&self, row: RowSlot) -> &ItemId {
-        self.items.text(self.rows.get(row).item)
+        self.order_record(hold.order?)
     }
 
     /// The units of each component in one kit, by final id. Components that have been merged into one item are added up.
@@ -231,6 +231,7 @@ impl Inventory {
             units.cancelled += line.released;
         }
         let Some(order) = order else { return lines };
+        // A weighing is recorded as an edit. What it removed counts as cancelled.
         let weighings = BTreeSet::from_iter(order.tagged.rare.weights.iter().map(|(edit, _)| edit));
         let weighed = order.progress().edits.iter().filter(|edit| weighings.contains(&edit.id));
         for line in weighed.flat_map(|edit| &edit.removed) {
@@ -238,6 +239,7 @@ impl Inventory {
                 lines.entry(row).or_default().cancelled += line.qty.get();
             }
         }
+        // *Uncovered* goods were handed over although the order could not take them, for example because it was cancelled.
         for line in &order.tagged.rare.uncovered {
             let Some(row) = self.row_slot(&line.store, &line.item) else { continue };
             let units = lines.entry(row).or_default();
@@ -315,12 +317,14 @@ impl Inventory {
             }
         }
         let parts = Vec::from_iter(parts.into_values());
+        // Count the kits: those that were ordered, those of them that were not cancelled, and those that are still open.
         let loose = loose_sets.iter().find(|(known, _)| known == kit).map_or(0, |&(_, count)| count);
         let ordered = sets(&parts, |units| units.open + units.left + units.cancelled).saturating_sub(loose);
         let kept = ordered.saturating_sub(sets(&parts, |units| units.cancelled));
         // A kit of which only some components have ended is still open.
         let begun = ordered.saturating_sub(sets(&parts, |units| units.left + units.cancelled));
         let open_kits = kept.min(sets(&parts, |units| units.open)).max(begun);
+        // Assign their components to rows. What was kept and is no longer open has been handed over.
         let open_of =
             |part: &Part<'_>| part.total(|units| units.open).min(open_kits.saturating_mul(part.per));
         let open = spread(&parts, |units| units.open - units.stopped, open_of);

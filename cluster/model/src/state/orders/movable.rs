@@ -67,6 +67,7 @@ impl<'a> MovableUnits<'a> {
             let Some(&qty) = open.get(&next).filter(|_| !bundle.contains_key(&next)) else { continue };
             let (mut in_begun_kits, mut companions) = (0_u64, Vec::new());
             for kit in self.kits_on(next, open, work) {
+                // Say that 3 whole kits are open, and a part of 1 is picked. That kit has *begun* and stays, and the other 2 move together.
                 let whole = kit.iter().map(|(row, per)| open[row] / per).min().unwrap_or(0);
                 let begun =
                     kit.iter().map(|&(row, per)| self.picked_on(row).div_ceil(per)).max().unwrap_or(0);
@@ -95,7 +96,7 @@ impl<'a> MovableUnits<'a> {
     /// The kits that contain the item of `row` and whose components all have `open` units in that store.
     fn kits_on(&self, row: RowSlot, open: &Units, work: &mut usize) -> Vec<KitRows> {
         let inventory = self.inventory;
-        let (store, item) = (inventory.store_of(row), inventory.items.text(inventory.rows.get(row).item));
+        let (store, item) = (inventory.store_of(row), inventory.item_on(row));
         let recorded = self.kits.get(inventory.final_id(item)).map_or(&[][..], Vec::as_slice);
         let inferred = self.infers_kits.then(|| inventory.catalog.kits_with(item)).into_iter().flatten();
         let open_row = |item| inventory.stocked_row(store, item).filter(|found| open.contains_key(found));

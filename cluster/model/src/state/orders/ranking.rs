@@ -46,6 +46,7 @@ impl Inventory {
         if free == 0 {
             return Penalty::NONE;
         }
+        // The ranking buffer includes the safety stock, which `free` has left out already.
         let doubtful = match self.extras.get(row).ranking_buffer {
             0 => 0,
             buffer => buffer.saturating_sub(self.rows.get(row).safety_stock.get()),

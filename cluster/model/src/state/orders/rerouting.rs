@@ -72,12 +72,12 @@ impl RerouteSearches {
                     *work += 1;
                     inventory.offer(from, store, (&open, &open), &Units::new())
                 };
-                let shared = rerouting.allow_split.then(|| inventory.oversold_by(row));
-                !Inventory::moves(&bundle, shared, stores, offer).is_empty()
+                let splittable = rerouting.allow_split.then(|| inventory.oversold_by(row));
+                !Inventory::moves(&bundle, splittable, stores, offer).is_empty()
             });
             // Stopping only after a new result lets every call make progress.
-            *is_interrupted =
-                !can_move && results.len() > known && max_work.is_some_and(|most| *work >= most);
+            let is_new_result = results.len() > known;
+            *is_interrupted = !can_move && is_new_result && max_work.is_some_and(|most| *work >= most);
             if can_move || *is_interrupted {
                 return can_move;
             }
@@ -139,6 +139,7 @@ impl Inventory {
         let is_silent =
             |row| self.state_of_row(row) != TradingState::Closed && self.is_silent(self.store_of(row));
         let short = Vec::from_iter(rows().filter(|&row| self.oversold_by(row) > 0 && !is_silent(row)));
+        // Under the earlier rules, an order stays as a whole once any store may have begun to pick it.
         let may_be_begun = || !order.progress().picks.is_empty() || rows().any(is_silent);
         let stays = short.is_empty() || (!self.rules().reroutes_by_line && may_be_begun());
         (!stays).then_some((rerouting, short))
@@ -234,7 +235,8 @@ impl Inventory {
         let to = self.find_interned_row(store, self.rows.get(from).item)?;
         let (row, units) = (self.rows.get(to), |lines: &Units| lines.get(&to).copied().unwrap_or(0));
         let on_shelf = row.sendable().saturating_add_unsigned(units(overdue));
-        let free = on_shelf.max(0).unsigned_abs().saturating_sub(units(after).saturating_sub(units(before)));
+        let planned = units(after).saturating_sub(units(before));
+        let free = on_shelf.max(0).unsigned_abs().saturating_sub(planned);
         (to != from && !row.retired && !self.is_row_stopped(to)).then_some((to, free))
     }
 
@@ -246,14 +248,15 @@ impl Inventory {
         store: &StoreId,
         searches: &mut RerouteSearches,
     ) -> Option<StayReason> {
-        let order = self.orders.get(self.orders.find(order)?);
-        let hold = self.holds.get(self.holds.find(order.hold)?);
+        let order = self.order_record(order)?;
+        let hold = self.hold_record(order.hold)?;
         let open: Units = hold.reserved_lines().collect();
         let rows = Vec::from_iter(open.keys().copied().filter(|&row| self.store_of(row) == store));
         let movable = MovableUnits::of(self, order, hold, &mut 0);
-        Some(if rows.is_empty() {
+        if rows.is_empty() {
             return None;
-        } else if order.progress().rerouting.is_none() {
+        }
+        Some(if order.progress().rerouting.is_none() {
             StayReason::NotReroutable
         } else if !order.awaits_fulfillment() {
             StayReason::Unpaid
@@ -275,9 +278,5 @@ impl Inventory {
         }
         let row = self.rows.get(ix);
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
-    }
-
-    pub(super) fn store_of(&self, row: RowSlot) -> &StoreId {
-        self.stores.text(self.rows.get(row).store)
     }
 }

@@ -17,6 +17,7 @@ impl Inventory {
 
     /// Intersects `group` with `stores`, and returns positions in the group, in any order. It iterates over the smaller of the two.
     pub(crate) fn group_positions_in(&self, group: &Group, stores: &StoreSet) -> impl Iterator<Item = usize> {
+        // One of the two lengths is 0, which turns off that half of the chain below. This gives both cases one iterator type.
         let (of_set, of_group) =
             if stores.len() < group.stores.len() { (stores.len(), 0) } else { (0, group.stores.len()) };
         let position = |store| group.position(self.stores.text(store), self.stores.hash(store));
