@@ -95,10 +95,7 @@ impl CompactReplay {
         self.work.last_seq
     }
 
-    /// Applies the next ledger record.
-    ///
-    /// # Errors
-    /// If the record is inconsistent with the preceding ones, or the state has never had its row.
+    /// Applies the next ledger record. It fails if the record is inconsistent with the preceding ones, or the state has never had its row.
     pub fn apply(&mut self, record: &Record, RowSlot(slot): RowSlot) -> Result<(), Violation> {
         let first = self.work.first;
         self.work.apply(record, |movement| {
@@ -152,6 +149,7 @@ impl RowChecksums {
         }
         let mut before = ReplayedRow::before((0, 0), movement).ok_or("its quantity or version is invalid")?;
         let after = extra_after(movement);
+        // A movement may not say whether it changed committed or blocked units. Undo each possible change until the checksum matches.
         let undo = |(committed, blocked): (i128, i128)| {
             let committed = u64::try_from(i128::from(after.committed) - committed).ok()?;
             let blocked = u64::try_from(i128::from(after.blocked) - blocked).ok()?;

@@ -29,6 +29,7 @@ impl Frozen {
     pub fn audit(&self) -> Audit {
         let mut audit = Audit::default();
         let recomputed = self.recomputed();
+        // Units that model version 7 has *stranded* on a removed row explain a wrong stock digest, and are reported as such.
         let is_explained = self.explains(recomputed);
         if is_explained && recomputed != self.sums {
             audit.fault(STRANDED_UNITS, || {
@@ -98,6 +99,7 @@ impl Frozen {
         for (ix, row) in RowSlot::all().zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
             let same = match replay.rows.slot_of(store, item).and_then(|place| replay.rows.row(place)) {
+                // The ledger may lack a row only if all of the row's movements were trimmed.
                 None => row.last_seq < replay.first_seq().0,
                 Some(replayed) => {
                     matched += usize::from(!replayed.maybe_gone);
@@ -212,6 +214,7 @@ impl Frozen {
                 reserved.split_at(reserved.iter().take_while(|&&(slot, _)| slot == ix).count());
             let held: u128 = lines.iter().map(|&(_, qty)| u128::from(qty)).sum();
             if u128::from(row.reserved) != held {
+                // Stranded blocks keep their holds, but their row may no longer reserve their units.
                 let lacks_blocks = held
                     .checked_sub(row.reserved.into())
                     .is_some_and(|units| units <= self.extras.get(ix).blocked.into());
@@ -227,6 +230,7 @@ impl Frozen {
 
     /// Checks that each row's committed and blocked quantities are what the holds of those kinds reserve.
     fn audit_row_extras(&self, audit: &mut Audit) {
+        // Start from each row's [committed, blocked], and subtract what the holds reserve. Nothing must remain.
         let mut parts: BTreeMap<RowSlot, [i128; 2]> = self
             .extras
             .iter()
@@ -256,6 +260,7 @@ impl Frozen {
     /// Merged items count as one, because units may leave under one id and arrive under the other.
     fn audit_items(&self, audit: &mut Audit) {
         let unbalanced = unbalanced_items(&self.rows, &self.transfers, &self.item_sums);
+        // Scan the catalog for aliases only if some item is unbalanced.
         let entries = self.catalog.iter().take_while(|_| !unbalanced.is_empty());
         let aliases =
             BTreeMap::from_iter(entries.filter_map(|it| Some((it.id(), it.view()?.tagged.merged_into?))));

@@ -11,6 +11,11 @@ use crate::{
     OrderStatus, PaymentId, Record, RefundId, Seq, Violation,
 };
 
+/// Whether `event` has a detail, but no goods in it.
+fn has_no_lines(event: &OrderEvent) -> bool {
+    event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty())
+}
+
 /// The work that is open according to the records replayed so far.
 #[derive(Default)]
 pub(super) struct OpenWork {
@@ -96,11 +101,34 @@ impl OpenWork {
 
     /// Validates an order event, and tracks whether the order awaits payment and which refunds are due.
     fn replay_order(&mut self, event: &OrderEvent) -> Result<(), String> {
+        if !self.is_valid_transition(event) {
+            return Err(format!(
+                "event {:?} with status {:?} is not a valid transition",
+                event.kind, event.status
+            ));
+        }
+        let is_placed = event.status == OrderStatus::Placed;
+        if is_placed {
+            self.placed.insert(event.order);
+        } else {
+            self.placed.remove(&event.order);
+        }
+        let is_open = matches!(event.status, OrderStatus::Paid | OrderStatus::Committed);
+        let is_unpaid_again = is_placed && event.kind == OrderEventKind::PaymentRevoked;
+        if !is_open && (event.detail.is_some() || is_unpaid_again) {
+            self.committed.remove(&event.order);
+        }
+        self.replay_refund(event)
+    }
+
+    /// Whether `event`, with the status that it leaves, can follow the order's earlier events. In a trimmed ledger those may be missing, so
+    /// any order may have been placed or committed.
+    fn is_valid_transition(&self, event: &OrderEvent) -> bool {
         let is_placed = event.status == OrderStatus::Placed;
         let may_be_placed = self.placed.contains(&event.order) || self.first > Seq(1);
         let may_be_committed = self.committed.contains(&event.order) || self.first > Seq(1);
         let is_open = matches!(event.status, OrderStatus::Paid | OrderStatus::Committed);
-        let is_possible = match event.kind {
+        match event.kind {
             // An expired order can be committed, and so can one that is withheld.
             OrderEventKind::Committed => event.status == OrderStatus::Committed && may_be_committed,
             OrderEventKind::PaymentRevoked if is_placed => may_be_placed || may_be_committed,
@@ -108,20 +136,12 @@ impl OpenWork {
             OrderEventKind::Edited if is_placed => may_be_placed,
             OrderEventKind::Edited => is_open && may_be_committed,
             // A refund without lines can become due in any state.
-            OrderEventKind::LinesCancelled
-                if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
-            {
-                !is_placed || may_be_placed
-            }
+            OrderEventKind::LinesCancelled if has_no_lines(event) => !is_placed || may_be_placed,
             // A withdrawn refund becomes due again with its lines.
             OrderEventKind::LinesCancelled if self.was_withdrawn(event) => true,
             OrderEventKind::LinesCancelled if is_placed => event.payment.is_some() && self.is_trimmed(),
             // Another reporter has booked the units.
-            OrderEventKind::Fulfilled
-                if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
-            {
-                !is_placed
-            }
+            OrderEventKind::Fulfilled if has_no_lines(event) => !is_placed,
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
             OrderEventKind::LinesReplaced if is_open => may_be_committed,
             // A late payment has reserved the goods in other stores.
@@ -158,23 +178,7 @@ impl OpenWork {
             | OrderEventKind::Refunded => {
                 self.first > Seq(1) || self.placed.contains(&event.order) == is_placed
             }
-        };
-        if !is_possible {
-            return Err(format!(
-                "event {:?} with status {:?} is not a valid transition",
-                event.kind, event.status
-            ));
         }
-        if is_placed {
-            self.placed.insert(event.order);
-        } else {
-            self.placed.remove(&event.order);
-        }
-        if !is_open && (event.detail.is_some() || (is_placed && event.kind == OrderEventKind::PaymentRevoked))
-        {
-            self.committed.remove(&event.order);
-        }
-        self.replay_refund(event)
     }
 
     /// Whether the refund that `event` names was withdrawn earlier in the ledger.
@@ -186,6 +190,7 @@ impl OpenWork {
 
     /// Updates the sets of due and withdrawn refunds. Fails if `event` contradicts them, as when a refund becomes due twice.
     fn replay_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
+        // A refund is either of a whole payment, which `due` identifies, or has an id of its own, which `for_lines` has.
         let due = event.payment.clone().map(|payment| (event.order, payment));
         let for_lines = match event.detail.as_ref().map(|detail| &detail.part) {
             Some(OrderPart::Refund(refund)) => Some((event.order, refund.clone())),
@@ -213,6 +218,7 @@ impl OpenWork {
                     Some(due) => self.due_for_lines.remove(due),
                     None => self.due.remove(&due),
                 };
+                // A refund that is held or awaits a capture can be withdrawn without having been due, and a held one again when dismissed.
                 was_due
                     || has_reason(REFUND_HELD)
                     || has_reason(REFUND_AWAITS_CAPTURE)
@@ -229,11 +235,11 @@ impl OpenWork {
                 for_lines.is_some_and(|due| self.due_for_lines.insert(due))
             }
             (OrderEventKind::LinesRefunded, Some(_)) => {
-                let has_no_lines = event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty());
+                // A refund without lines may be recorded as paid without ever having been due.
                 for_lines.is_some_and(|due| {
                     self.due_for_lines.remove(&due)
                         || self.first > Seq(1)
-                        || (has_no_lines && self.never_due.insert(due))
+                        || (has_no_lines(event) && self.never_due.insert(due))
                 })
             }
             (OrderEventKind::RefundDue, Some(due)) => {
@@ -302,6 +308,7 @@ impl OpenWork {
                 | MovementKind::WrittenOff,
                 open,
             ) => {
+                // The line was reserved before the ledger begins, so what remains of it is unknown.
                 if open.is_none() && self.is_trimmed() {
                     return Ok(());
                 }

@@ -63,6 +63,7 @@ impl Frozen {
         let unrefunded = order.progress().cancellations.iter().flat_map(|part| &part.lines);
         let cancelled = totals(detail.refunds.iter().flat_map(|part| &part.lines).chain(unrefunded));
         let returned = totals(detail.returns.iter().flat_map(|part| &part.lines));
+        // For each of the three lists, the number of its rows that no line of the hold has matched yet.
         let mut unmatched = [&fulfilled, &cancelled, &returned].map(BTreeMap::len);
         for line in hold.lines.iter() {
             let row = self.rows.get(line.row);
@@ -74,9 +75,11 @@ impl Frozen {
             // An unpaid order with uncovered goods has confirmed units, but no fulfillment for them.
             let is_uncovered = order.status == OrderStatus::Placed && !order.tagged.rare.uncovered.is_empty();
             let left = if is_uncovered { 0 } else { left };
-            if (order.is_deferred() && found[0] != left)
-                || found[1] > released
-                || (found[2] > left && !order.tagged.has_early_returns)
+            let [fulfilled_units, cancelled_units, returned_units] = found;
+            let is_over_returned = returned_units > left && !order.tagged.has_early_returns;
+            if (order.is_deferred() && fulfilled_units != left)
+                || cancelled_units > released
+                || is_over_returned
             {
                 audit.fault(6, || format!("order {}: {}/{} has {left} sold and {released} released, but {found:?} fulfilled, cancelled and returned", order.id, key.0, key.1));
             }
@@ -109,6 +112,7 @@ impl Frozen {
     pub(super) fn audit_replayed_orders(&self, audit: &mut Audit, work: &OpenWork) {
         let first = work.first;
         let is_older = |seq: u64| Seq(seq) < first;
+        // What the state has must be in the ledger, unless it is older. The matches are counted, to find what only the ledger has.
         let (mut placed, mut due) = (0, 0);
         for order in self.orders() {
             let is_in_ledger = work.placed.contains(&order.id);
@@ -139,6 +143,7 @@ impl Frozen {
                 }
             }
         }
+        // The refunds with ids of their own that are due must be the same on both sides.
         let stored = self.orders().flat_map(|order| {
             let refunds = order.refunds().iter().filter(|refund| {
                 !order.is_withdrawn(refund)

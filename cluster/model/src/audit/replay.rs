@@ -68,10 +68,7 @@ impl Replay {
         self.rows.iter().fold(0, |sum, replayed| sum.wrapping_add(digest(replayed)))
     }
 
-    /// Applies the next ledger record.
-    ///
-    /// # Errors
-    /// If the record is inconsistent with the preceding ones. The violation describes how.
+    /// Applies the next ledger record. It fails if the record is inconsistent with the preceding ones.
     pub fn apply(&mut self, record: &Record) -> Result<(), Violation> {
         let first = self.work.first;
         self.work.apply(record, |movement| self.rows.apply(movement, first))
@@ -95,7 +92,6 @@ impl ReplayedRows {
         self.places.find(self.row_hash((store, item)), |place| self.rows.get(place).names() == (store, item))
     }
 
-    /// The row's hash in the index.
     fn row_hash(&self, (store, item): (u32, u32)) -> u64 {
         rows::spread(store, self.items.hash(item))
     }

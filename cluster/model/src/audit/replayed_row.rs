@@ -1,4 +1,6 @@
-//! They share no code with `commands`, which wrote the movements, except for the row type, so an audit finds bugs in either.
+//! Replays one row's movements, for both kinds of replay. This shares only the row type with `commands`, which wrote the movements, so an
+//! audit finds bugs in either.
+//!
 //! *Stranded* units are those that model version 7 booked onto a removed row.
 
 use crate::collections::u56::{TooLarge, U56};
@@ -53,6 +55,7 @@ impl ReplayedRow {
             self.extra.blocked = extra_after(movement).blocked;
             *next_number = next_number.next();
         } else if self.row.removed {
+            // A row can be missing here only if its earlier movements were trimmed, or if this one strands units on it.
             if movement.prev_seq == Seq(0) || (movement.prev_seq >= first && !is_stranded) {
                 return Err("the row does not exist".to_owned());
             }
@@ -64,6 +67,7 @@ impl ReplayedRow {
         let was_retired = self.row.retired;
         self.verify_and_advance(movement)?;
         self.maybe_gone |= may_be_stranded;
+        // The first `Retired` movement retires a row, and the second removes it.
         self.row.removed = is_stranded || (movement.kind == MovementKind::Retired && was_retired);
         Ok(())
     }
