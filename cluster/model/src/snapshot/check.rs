@@ -24,13 +24,12 @@ use crate::{
 
 impl Frozen {
     /// Checks that [`Inventory::restore`] would rebuild this state from `chunks`, in a fraction of the memory.
-    ///
-    /// # Errors
-    /// As [`Inventory::restore`], and if the chunks are those of another state.
+    /// It also fails if the chunks are those of another state.
     pub fn check_snapshot(&self, chunks: impl Iterator<Item = Vec<u8>>) -> Result<(), RestoreError> {
         let pieces = chunks.map(|chunk| Piece::read(&chunk));
         let (header, Restorer { mut inventory, mut tables, rows_digest, .. }) =
             Restorer::read(pieces, TableSummary::sized_for(self))?;
+        // The digest of a row's extras needs the row, which `inventory` does not have. So take them out, and hash them here.
         for (row, extra) in std::mem::take(&mut inventory.extras).iter() {
             let digest = extra.digest(tables.names(&inventory, row));
             add(&mut tables.sums.stock, digest);

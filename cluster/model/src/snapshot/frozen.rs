@@ -31,7 +31,7 @@ use crate::tables::{
 };
 use crate::{
     ArchiveBounds, ArchivedRecord, Config, Digest, HoldId, HoldView, Incoming, Inventory, ItemId, Reason,
-    RowKey, RowView, ScaleLabel, Seq, StoreId, UtcMillis,
+    RowView, ScaleLabel, Seq, StoreId, UtcMillis,
 };
 
 /// An immutable copy of the state. It is cheap to take, because it shares its pages with the live state.
@@ -231,12 +231,10 @@ impl Frozen {
         };
         let found = (from..end).map(RowSlot::from).map(|place| (place, self.rows.get(place))).filter(fits);
         let views = found.map(|(place, row)| {
-            let transfers = self.lookups().incoming.get(&place).map_or(&[][..], Vec::as_slice);
+            let transfers = self.lookups().incoming.get(&place).map_or_default(Vec::as_slice);
             let incoming = transfers.iter().map(|incoming| u128::from(incoming.qty)).sum();
-            (
-                rows::view(row, rows::key(row, &self.stores, &self.items), self.extras.get(place), incoming),
-                transfers,
-            )
+            let key = rows::key(row, &self.stores, &self.items);
+            (rows::view(row, key, self.extras.get(place), incoming), transfers)
         });
         (views.collect(), (end < count).then_some(end))
     }
@@ -262,22 +260,6 @@ impl Frozen {
             (!view.lines.is_empty()).then_some(view)
         });
         (views.collect(), (end < count).then_some(end))
-    }
-
-    /// Returns up to `limit` open holds that reserve stock on a row, and their total number. They are ordered by deadline, and
-    /// those without one come last. This scans every hold.
-    #[must_use]
-    pub fn holds_on(&self, row: &RowKey, limit: usize) -> (Vec<HoldId>, u64) {
-        let is_wanted = |place: RowSlot| {
-            let candidate = self.rows.get(place);
-            !candidate.removed
-                && self.stores.text(candidate.store) == &row.store
-                && self.items.text(candidate.item) == &row.item
-        };
-        let reserves = |hold: &&Hold| hold.reserved_lines().any(|(place, _)| is_wanted(place));
-        let mut found: Vec<&Hold> = self.holds().filter(reserves).collect();
-        found.sort_by_key(|hold| (hold.deadline().is_none(), hold.deadline(), hold.made_seq));
-        (found.iter().take(limit).map(|hold| hold.id).collect(), found.len() as u64)
     }
 
     /// Recomputes the parts of the digest from every record.

@@ -24,10 +24,7 @@ pub(super) struct RowHashes {
 }
 
 impl Piece {
-    /// Decodes a chunk.
-    ///
-    /// # Errors
-    /// If the chunk cannot be decoded, which is reported as an unknown format.
+    /// Decodes a chunk. One that cannot be decoded is reported as an unknown format.
     pub fn read(chunk: &[u8]) -> Result<Self, RestoreError> {
         let unknown = |error| RestoreError::Unknown(format!("a state chunk ({error})"));
         Ok(Self { chunk: codec::decode(chunk).map_err(unknown)?, hashes: None })
@@ -44,10 +41,7 @@ pub struct PieceReader {
 }
 
 impl PieceReader {
-    /// Decodes the next chunk.
-    ///
-    /// # Errors
-    /// As [`Piece::read`], and if a row refers to a store or an item that no earlier chunk has.
+    /// Decodes the next chunk. It fails like [`Piece::read`], and if a row refers to a store or an item that no earlier chunk has.
     pub fn read(&mut self, chunk: &[u8]) -> Result<Piece, RestoreError> {
         let mut piece = Piece::read(chunk)?;
         match &piece.chunk {

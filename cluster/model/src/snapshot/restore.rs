@@ -37,18 +37,13 @@ type RestoreResult = Result<(), RestoreError>;
 
 impl Inventory {
     /// Restores a state from the chunks of [`crate::Frozen::chunks`], which must be in order, and rebuilds every index.
-    ///
-    /// # Errors
-    /// If a chunk is corrupt or missing, the digest does not match, or an incompatible release wrote the snapshot.
+    /// It fails if a chunk is corrupt or missing, the digest does not match, or an incompatible release wrote the snapshot.
     pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Self, RestoreError> {
         let mut reader = PieceReader::default();
         Self::assemble(chunks.map(|chunk| reader.read(&chunk)))
     }
 
-    /// Restores a state from chunks that are already decoded.
-    ///
-    /// # Errors
-    /// As [`Self::restore`].
+    /// Like [`Self::restore`], for chunks that are already decoded.
     pub fn assemble(pieces: impl Iterator<Item = Result<Piece, RestoreError>>) -> Result<Self, RestoreError> {
         let (header, loading) = Restorer::read(pieces, FullTables::default())?;
         #[cfg(feature = "planted-bugs")]
@@ -103,218 +98,204 @@ impl<T: LargeTables> Restorer<T> {
     /// Validates and loads one chunk. A chunk either adds records, or sets fields on records that an earlier chunk has added.
     fn load_piece(&mut self, Piece { chunk, hashes }: Piece) -> RestoreResult {
         match chunk {
-            Chunk::Header(_) => Err(corrupt("it has two headers")),
-            Chunk::Stores(stores) => stores.iter().try_for_each(|store| self.load_store(store)),
-            Chunk::Items(items) => items.iter().try_for_each(|item| self.load_item(item)),
-            Chunk::Rows(rows) => self.load_rows(rows, hashes),
-            Chunk::Holds(holds) => holds.into_iter().try_for_each(|hold| self.load_hold(hold)),
-            Chunk::Transfers(all) => all.into_iter().try_for_each(|transfer| self.load_transfer(transfer)),
-            Chunk::ItemSums(all) => all.into_iter().try_for_each(|(item, sums)| self.load_sums(item, sums)),
-            Chunk::Orders(orders) => orders.into_iter().try_for_each(|order| self.load_order(order)),
-            Chunk::Subscriptions(all) => all.into_iter().try_for_each(|one| self.load_subscription(one)),
-            Chunk::DeadLetters(all) => all.into_iter().try_for_each(|letter| self.load_letter(letter)),
+            Chunk::Header(_) => return Err(corrupt("it has two headers")),
+            Chunk::Stores(stores) => stores.iter().try_for_each(|store| self.load_store(store))?,
+            Chunk::Items(items) => items.iter().try_for_each(|item| self.load_item(item))?,
+            Chunk::Rows(rows) => self.load_rows(rows, hashes)?,
+            Chunk::Holds(holds) => holds.into_iter().try_for_each(|hold| self.load_hold(hold))?,
+            Chunk::Transfers(all) => all.into_iter().try_for_each(|transfer| self.load_transfer(transfer))?,
+            Chunk::ItemSums(all) => {
+                all.into_iter().try_for_each(|(item, sums)| self.load_sums(item, sums))?
+            }
+            Chunk::Orders(orders) => orders.into_iter().try_for_each(|order| self.load_order(order))?,
+            Chunk::Subscriptions(all) => all.into_iter().try_for_each(|one| self.load_subscription(one))?,
+            Chunk::DeadLetters(all) => all.into_iter().try_for_each(|letter| self.load_letter(letter))?,
             Chunk::Keys(keys) => {
                 self.counts.keys += keys.len() as u64;
                 let are_new = keys.into_iter().all(|key| self.tables.add_key(&mut self.inventory, key));
-                check(are_new, "a dedup record")
+                check(are_new, "a dedup record")?;
             }
             Chunk::Events(events) => {
                 self.counts.events += events.len() as u64;
                 let are_new =
                     events.into_iter().all(|event| self.tables.add_event(&mut self.inventory, event));
-                check(are_new, "a dedup record")
+                check(are_new, "a dedup record")?;
             }
-            Chunk::ApiKeys(keys) => keys.into_iter().try_for_each(|key| self.load_api_key(key)),
+            Chunk::ApiKeys(keys) => keys.into_iter().try_for_each(|key| self.load_api_key(key))?,
             Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
                 let is_valid = u64::from(row) < self.counts.rows && times != RowTimes::default();
                 let is_added = is_valid && self.tables.add_row_times(&mut self.inventory, row, times);
                 check(is_added, "a row's timeline record")
-            }),
+            })?,
             Chunk::StatedChanges(changes) => changes.into_iter().try_for_each(|change| {
                 check(self.inventory.timeline.restore_change(change), "a timeline change")
-            }),
+            })?,
             Chunk::Horizon(horizon) => {
-                check(self.inventory.timeline.restore_horizon(horizon), "the timeline horizon")
+                check(self.inventory.timeline.restore_horizon(horizon), "the timeline horizon")?;
             }
             Chunk::RowExtras(rows) => {
-                rows.into_iter().try_for_each(|(row, extra)| self.load_extra(row, extra))
+                rows.into_iter().try_for_each(|(row, extra)| self.load_extra(row, extra))?;
             }
             Chunk::CommittedHolds(holds) => {
-                holds.into_iter().try_for_each(|hold| self.load_kind(hold, HoldKind::Committed))
+                holds.into_iter().try_for_each(|hold| self.load_kind(hold, HoldKind::Committed))?;
             }
             Chunk::Blocks(blocks) => blocks.into_iter().try_for_each(|block| {
                 self.load_kind(block.hold, HoldKind::Block)?;
                 self.inventory.blocks.insert(block);
                 Ok(())
-            }),
+            })?,
             Chunk::OrderDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
                 let set = |order: &mut Order| order.detail = Some(Box::new(detail));
                 check(self.tables.complete_order(&mut self.inventory, id, set), "an order's detail")
-            }),
+            })?,
             Chunk::TransferDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
                 let set = |transfer: &mut Transfer| transfer.detail = Some(Box::new(detail));
                 check(self.tables.complete_transfer(&mut self.inventory, id, set), "a transfer's detail")
-            }),
+            })?,
             Chunk::SubscriptionSignals(filters) => filters.into_iter().try_for_each(|(id, signals)| {
                 let subscriptions = &mut self.inventory.subscriptions;
                 let ix = subscriptions.find(id.uuid()).ok_or_else(|| invalid("a subscription's filter"))?;
                 subscriptions.get_mut(ix).signals = signals;
                 Ok(())
-            }),
+            })?,
             Chunk::Archive(retention, marks) => {
-                (self.inventory.config.retention, self.inventory.archive) =
-                    (retention, ArchiveTail::restoring(marks));
-                Ok(())
+                self.inventory.config.retention = retention;
+                self.inventory.archive = ArchiveTail::restoring(marks);
             }
             Chunk::ArchiveTail(records) => records.into_iter().try_for_each(|record| {
                 let tail = &mut self.inventory.archive;
                 check(Some(record.position.0) == tail.bounds().last.0.checked_add(1), "an archived record")?;
                 tail.push(record);
                 Ok(())
-            }),
-            Chunk::OrderExtensions(extensions) => extensions.into_iter().try_for_each(|(id, extension)| {
+            })?,
+            Chunk::OrderExtensions(all) => all.into_iter().try_for_each(|(id, extension)| {
                 let set = |order: &mut Order| order.extension = Some(Box::new(extension));
                 check(self.tables.complete_order(&mut self.inventory, id, set), "an order's extension")
-            }),
+            })?,
             Chunk::TransferExtensions(all) => all.into_iter().try_for_each(|(id, extension)| {
                 let set = |transfer: &mut Transfer| {
                     let detail = transfer.detail.get_or_insert_default();
                     (detail.blocked, detail.excess) = extension;
                 };
                 check(self.tables.complete_transfer(&mut self.inventory, id, set), "a transfer's extension")
-            }),
+            })?,
             Chunk::TaggedOrders(orders) => orders.into_iter().try_for_each(|(id, tagged)| {
                 let set = |order: &mut Order| order.tagged = tagged;
                 check(self.tables.complete_order(&mut self.inventory, id, set), "an order's tagged fields")
-            }),
+            })?,
             Chunk::TaggedTransfers(transfers) => transfers.into_iter().try_for_each(|(id, tagged)| {
                 let set = |transfer: &mut Transfer| transfer.tagged = tagged;
                 let exists = self.tables.complete_transfer(&mut self.inventory, id, set);
                 check(exists, "a transfer's tagged fields")
-            }),
+            })?,
             Chunk::Recent(records) => records.into_iter().try_for_each(|record| {
                 check(self.inventory.recent.set(record.id, Some(record)).is_none(), "a recent record")
-            }),
+            })?,
             Chunk::TaggedMonitors(tags) => tags.into_iter().try_for_each(|(store, tagged)| {
                 let monitors = &mut self.inventory.monitors;
                 let mut monitor = monitors.get(&store).cloned().ok_or_else(|| invalid("a monitor's tags"))?;
                 monitor.tagged = tagged;
                 monitors.set(&store, Some(monitor));
                 Ok(())
-            }),
+            })?,
             Chunk::LetterTimes(times) => times.into_iter().try_for_each(|(id, at_utc)| {
                 let letters = &mut self.inventory.letters;
                 let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's time"))?;
                 letters.get_mut(ix).at_utc = Some(at_utc);
                 Ok(())
-            }),
+            })?,
             Chunk::LetterCauses(causes) => causes.into_iter().try_for_each(|(id, cause)| {
                 let letters = &mut self.inventory.letters;
                 let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's cause"))?;
                 letters.change(ix, |letter| letter.cause = Some(cause));
                 Ok(())
-            }),
+            })?,
             Chunk::Agreements(agreements) => agreements.into_iter().try_for_each(|agreement| {
                 let store = self.inventory.stores.find(agreement.store.as_str());
                 self.inventory.agreements.restore(store.ok_or_else(|| invalid("an agreement"))?, agreement);
                 Ok(())
-            }),
+            })?,
             Chunk::ApiKeyTimes(times) => times.into_iter().try_for_each(|(name, at_utc)| {
                 let key =
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;
                 self.load_api_key(ApiKey { at_utc: Some(at_utc), ..key })
-            }),
+            })?,
             Chunk::TaggedKeys(keys) => keys.into_iter().try_for_each(|(name, tagged)| {
                 let key =
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's secrets"))?;
                 self.load_api_key(ApiKey { tagged, ..key })
-            }),
-            Chunk::RowPromises(rows) => rows.into_iter().try_for_each(|(row, (preordered, signal_basis))| {
-                self.load_extra(row, RowExtra { preordered, signal_basis, ..self.inventory.extras.get(row) })
-            }),
+            })?,
+            Chunk::RowPromises(all) => {
+                all.into_iter().try_for_each(|(row, (preordered, signal_basis))| {
+                    self.load_extra(
+                        row,
+                        RowExtra { preordered, signal_basis, ..self.inventory.extras.get(row) },
+                    )
+                })?;
+            }
             Chunk::PlannedBuffers(rows) => rows.into_iter().try_for_each(|(row, planned_buffer)| {
                 self.load_extra(row, RowExtra { planned_buffer, ..self.inventory.extras.get(row) })
-            }),
+            })?,
             Chunk::RankingBuffers(rows) => rows.into_iter().try_for_each(|(row, ranking_buffer)| {
                 self.load_extra(row, RowExtra { ranking_buffer, ..self.inventory.extras.get(row) })
-            }),
+            })?,
             Chunk::StoppedRows(rows) => rows.into_iter().try_for_each(|row| {
                 self.load_extra(row, RowExtra { sale_stopped: true, ..self.inventory.extras.get(row) })
-            }),
+            })?,
             Chunk::StoreRecords(records) => records.into_iter().try_for_each(|(store, record)| {
                 let number =
                     self.inventory.stores.find(store.as_str()).ok_or_else(|| invalid("a store's record"))?;
                 let previous = self.inventory.store_records.set(&store, number, Some(record));
                 check(previous.is_none(), "a store's record")
-            }),
-            Chunk::RequireKnownStores => {
-                self.inventory.config.retention.require_known_stores = true;
-                Ok(())
-            }
-            Chunk::ReceiptNoticesOff => {
-                self.inventory.config.retention.receipt_notices = false;
-                Ok(())
-            }
-            Chunk::DroppedNotices(dropped) => {
-                self.inventory.clock.dropped_notices = Some(dropped);
-                Ok(())
-            }
-            Chunk::Version10After(seq) => {
-                self.inventory.clock.version_10_after = seq;
-                Ok(())
-            }
+            })?,
+            Chunk::RequireKnownStores => self.inventory.config.retention.require_known_stores = true,
+            Chunk::ReceiptNoticesOff => self.inventory.config.retention.receipt_notices = false,
+            Chunk::DroppedNotices(dropped) => self.inventory.clock.dropped_notices = Some(dropped),
+            Chunk::Version10After(seq) => self.inventory.clock.version_10_after = seq,
             Chunk::ForcedHolds(holds) => holds.into_iter().try_for_each(|hold| {
                 check(self.tables.force_hold(&mut self.inventory, hold), "a forced hold")
-            }),
+            })?,
             Chunk::HoldTerms(holds) => holds.into_iter().try_for_each(|(hold, terms)| {
                 check(self.tables.set_hold_terms(&mut self.inventory, hold, terms), "a hold's terms")
-            }),
-            Chunk::DefaultHoldTtl(ttl_ms) => {
-                self.inventory.config.retention.hold_ms = ttl_ms;
-                Ok(())
-            }
+            })?,
+            Chunk::DefaultHoldTtl(ttl_ms) => self.inventory.config.retention.hold_ms = ttl_ms,
             Chunk::OrderSubscriptions(ids) => ids.into_iter().try_for_each(|id| {
                 let subscriptions = &mut self.inventory.subscriptions;
                 let ix = subscriptions.find(id.uuid()).ok_or_else(|| invalid("a subscription to orders"))?;
                 subscriptions.get_mut(ix).order_events = true;
                 Ok(())
-            }),
-            Chunk::DefaultOrderTtl(ttl_ms) => {
-                self.inventory.config.retention.unpaid_order_ms = ttl_ms;
-                Ok(())
-            }
+            })?,
+            Chunk::DefaultOrderTtl(ttl_ms) => self.inventory.config.retention.unpaid_order_ms = ttl_ms,
             Chunk::Catalog(entries) => {
-                entries.into_iter().try_for_each(|entry| self.load_catalog_entry(entry, TaggedItem::NONE))
+                entries.into_iter().try_for_each(|entry| self.load_catalog_entry(entry, TaggedItem::NONE))?;
             }
             Chunk::TaggedCatalog(entries) => {
-                entries.into_iter().try_for_each(|(entry, tagged)| self.load_catalog_entry(entry, tagged))
+                entries.into_iter().try_for_each(|(entry, tagged)| self.load_catalog_entry(entry, tagged))?;
             }
-            Chunk::ScaleLabels(rules) => {
-                self.inventory.catalog.set_scale_labels(rules);
-                Ok(())
-            }
+            Chunk::ScaleLabels(rules) => _ = self.inventory.catalog.set_scale_labels(rules),
             Chunk::CatalogRevisions(revisions) => check(
                 revisions.into_iter().all(|revision| self.inventory.catalog.revisions.restore(revision)),
                 "a catalog revision",
-            ),
+            )?,
             Chunk::Stocktakes(records) => records.into_iter().try_for_each(|(id, record)| {
                 check(self.tables.add_stocktake_record(&mut self.inventory, id, record), "a stocktake")
-            }),
+            })?,
             Chunk::Monitors(monitors) => monitors.into_iter().try_for_each(|(store, monitor)| {
                 self.inventory.store_spellings.insert(&store);
                 check(self.inventory.monitors.set(&store, Some(monitor)).is_none(), "a store's heartbeat")
-            }),
+            })?,
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|view| {
                 let group = Group::of(&view);
                 let previous = Arc::make_mut(&mut self.inventory.groups).insert(view.group, group);
                 check(previous.is_none(), "a group")
-            }),
+            })?,
             Chunk::GroupStrategies(groups) => groups.into_iter().try_for_each(|(id, strategy)| {
                 let group = Arc::make_mut(&mut self.inventory.groups).get_mut(&id);
                 group.ok_or_else(|| invalid("a group's strategy"))?.strategy = strategy;
                 Ok(())
-            }),
+            })?,
         }
+        Ok(())
     }
 
     /// Loads a catalog entry. `Err` is a deleted entry, of which only the id and the tagged fields remain.

@@ -9,6 +9,7 @@ impl Frozen {
     #[must_use]
     pub fn has_stranded_units(&self) -> bool {
         self.clock.model_version == SHOP_FLOOR_VERSION && {
+            // Stranded units were sent but count as having arrived nowhere. An imbalance in the other direction has another cause.
             let items = unbalanced_items(&self.rows, &self.transfers, &self.item_sums);
             !items.is_empty() && items.values().all(|&units| units > 0)
         }
