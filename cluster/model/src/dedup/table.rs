@@ -135,9 +135,11 @@ impl DedupTable {
         (self.head < self.next).then(|| self.at(self.head))
     }
 
+    /// Removes the oldest record. Its memory is freed with its page, once all records of that page are evicted.
     pub fn evict_oldest(&mut self) {
-        let Some(id) = self.oldest().map(|record| record.id) else { return };
-        self.heap_bytes -= self.at(self.head).outcome.heap_bytes();
+        let Some(oldest) = self.oldest() else { return };
+        let id = oldest.id;
+        self.heap_bytes -= oldest.outcome.heap_bytes();
         self.index.remove(index_hash(id), low_bits(self.head));
         self.head += 1;
         if self.head == self.first + PAGE as u64 {

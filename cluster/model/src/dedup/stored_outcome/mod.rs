@@ -118,6 +118,7 @@ impl StoredOutcome {
         let (result, seq) = match &self.0 {
             Ok(done) => {
                 let (mut outcome, seq) = done.outcome(command.plain(), state)?;
+                // A partial update does not carry the whole entry, so the rest comes from the catalog.
                 if let Outcome::CatalogItem(entry) = &mut outcome
                     && let Some(patch) = &command.options().tagged.item_patch
                 {

@@ -20,6 +20,7 @@ pub fn as_performed<'a>(command: &'a Command, state: &impl StateReader) -> (Cow<
 
 /// The rows that a command refers to, directly or through its hold or transfer. A retry gets them in the same order.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
+    // A return to another store names the order's rows, and then the rows on which the goods arrive.
     if let Command::Order { action: OrderAction::Return(request), .. } = command
         && let Some(to) = &request.to
     {

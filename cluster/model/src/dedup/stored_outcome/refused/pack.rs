@@ -10,6 +10,7 @@ use crate::{Command, CommandOptions, OrderAction, PaymentId, Refusal, RowKey, Sh
 impl Refused {
     /// Packs a refusal for the dedup table. `None` if it is not stored, so that a retry executes the command again.
     pub fn of(refusal: &Refusal, command: &Command, state: &impl StateReader) -> Option<Self> {
+        // A launch's reason for refusing does not fit the compact form, so that line is stored in full.
         if let Refusal::Unsourced { lines, .. } = refusal
             && let Some(mut line) = lines.first().filter(|line| line.launch.is_some()).cloned()
         {
@@ -33,6 +34,8 @@ impl Refused {
                 Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
             }
             Refusal::InsufficientStock { lines, .. } if state.rules().exact_stored_replies => {
+                // The compact form takes the row and the requested quantity from the command, which fails for a cart's lines, for lines
+                // from the state, and if the command states another quantity.
                 let needs_slot = |line: &ShortLine| {
                     command.cart().is_some()
                         || (state.rules().all_refusals_stored && takes_lines_from_state(command))
