@@ -38,6 +38,7 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         self.index.find(xxh3_64(text.as_bytes()), |ix| self.names.get(ix).text.as_ref() == text)
     }
 
+    /// The probable number of `text`, for prefetching. See [`Index::glance`].
     pub fn glance(&self, text: &str) -> Option<u32> {
         self.index.glance(xxh3_64(text.as_bytes()))
     }

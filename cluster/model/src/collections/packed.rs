@@ -34,10 +34,7 @@ impl PackedMap {
         entries(rest).chain(self.pages.iter().skip(page + 1).flat_map(|page| entries(page)))
     }
 
-    /// Sets the value of `key`, or removes it, and returns the previous one.
-    ///
-    /// # Panics
-    /// If the key or the value has 64 KiB or more.
+    /// Sets the value of `key`, or removes it, and returns the previous one. The key and the value must each be under 64 KiB.
     pub fn set(&mut self, key: &[u8], value: Option<&[u8]>) -> Option<Vec<u8>> {
         let (page, before, rest) = self.seek(key);
         let old = entries(rest).next().filter(|(found, _)| *found == key);
@@ -48,6 +45,7 @@ impl PackedMap {
             None => [before, after].concat(),
         };
         let old = old.map(|(_, value)| value.to_vec());
+        // An oversized page is split at the first entry boundary from its middle on. An empty part is dropped.
         let mut split = 0;
         while bytes.len() > PAGE_BYTES && split < bytes.len() / 2 {
             split += entries(&bytes[split..]).next().map_or(0, size);

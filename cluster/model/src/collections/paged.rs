@@ -60,10 +60,7 @@ impl<T: Clone, const PAGE: usize, S: Slot> Paged<T, PAGE, S> {
         &mut Arc::make_mut(page)[place]
     }
 
-    /// Appends an element and returns its index.
-    ///
-    /// # Panics
-    /// If the vector already has 2^32 elements.
+    /// Appends an element and returns its index, which must fit in 32 bits.
     pub fn push(&mut self, value: T) -> S {
         let ix = u32::try_from(self.len()).expect("fewer than 2^32 elements");
         self.rest.push(value);

@@ -34,24 +34,21 @@ impl<T, S: Slot> Default for Slab<T, S> {
 /// cache locality. The cost is that many ids with the same timestamp fill one shard, whose resizes take longer.
 const TIME_BUCKET_BITS: u32 = 6;
 
+/// The index hash of `id`. Its top byte selects the shard, and for a UUIDv7 that byte comes from the timestamp.
 fn spread(id: Uuid) -> u64 {
     let hash = xxh3_64(id.as_bytes());
     if id.get_version_num() != 7 {
         return hash;
     }
-    let (millis, _) = id.as_u64_pair();
-    hash << 8 >> 8 | millis >> 16 >> TIME_BUCKET_BITS << 56
+    let millis = id.as_u64_pair().0 >> 16;
+    let shard = millis >> TIME_BUCKET_BITS << 56;
+    shard | (hash << 8 >> 8)
 }
 
 impl<T: Clone + Identified, S: Slot> Slab<T, S> {
     /// The slot of the record with this id.
     pub fn find(&self, id: Uuid) -> Option<S> {
-        self.index.find(spread(id), |ix| self.is_at(ix, id))
-    }
-
-    /// Whether slot `ix` contains the record with this id.
-    pub fn is_at(&self, ix: S, id: Uuid) -> bool {
-        self.places.get(ix.into()).as_ref().is_some_and(|record| record.uuid() == id)
+        self.index.find(spread(id), |ix| self.slot(ix).is_some_and(|record| record.uuid() == id))
     }
 
     pub fn glance(&self, id: Uuid) -> Option<S> {
@@ -63,18 +60,12 @@ impl<T: Clone + Identified, S: Slot> Slab<T, S> {
         self.places.get(ix.into()).as_ref()
     }
 
-    /// The record in slot `ix`.
-    ///
-    /// # Panics
-    /// If the slot is empty. Slots must come from [`Self::find`] or from an index that is updated together with the slab.
+    /// The record in slot `ix`, which must be occupied: it comes from [`Self::find`], or from an index that is updated with the slab.
     pub fn get(&self, ix: S) -> &T {
-        self.places.get(ix.into()).as_ref().expect("the slot is occupied")
+        self.slot(ix).expect("the slot is occupied")
     }
 
     /// The record in slot `ix`. The caller must not change its id.
-    ///
-    /// # Panics
-    /// As [`Self::get`].
     pub fn get_mut(&mut self, ix: S) -> &mut T {
         self.places.get_mut(ix.into()).as_mut().expect("the slot is occupied")
     }
@@ -93,10 +84,7 @@ impl<T: Clone + Identified, S: Slot> Slab<T, S> {
         ix
     }
 
-    /// Removes the record in slot `ix`.
-    ///
-    /// # Panics
-    /// As [`Self::get`].
+    /// Removes the record in slot `ix`, which must be occupied.
     pub fn remove(&mut self, ix: S) -> T {
         let hash = spread(self.get(ix).uuid());
         self.index.remove(hash, ix);

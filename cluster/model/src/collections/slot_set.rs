@@ -5,6 +5,13 @@ use std::marker::PhantomData;
 
 use super::slot::Slot;
 
+/// The positions of the bits that are set in `word`, in ascending order. For `0b1010` they are 1 and 3.
+pub fn set_bits(word: u64) -> impl Iterator<Item = u32> {
+    // Each step clears the lowest set bit.
+    let rests = std::iter::successors(Some(word), |rest| Some(rest & rest.wrapping_sub(1)));
+    rests.take_while(|&rest| rest != 0).map(u64::trailing_zeros)
+}
+
 /// Inserting and popping take constant time, however sparse the set is.
 #[derive(Default)]
 pub struct SlotSet<S> {

@@ -70,6 +70,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         self.len += 1;
     }
 
+    /// The slow path of [`Self::insert`]: the set is empty, its last chunk is full, or the element is not the greatest.
     #[inline(never)]
     fn insert_elsewhere(&mut self, element: T) {
         let Some(last) = self.lists.back() else {
@@ -116,7 +117,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         Some((at, self.lists[at].binary_search(element).ok()?))
     }
 
-    /// Merges chunk `at` with the next one if together they fill at most half a chunk.
+    /// Merges chunk `at` with the next one if both exist and together they fill at most half a chunk.
     fn join(&mut self, at: usize) {
         let len = |at: usize| self.lists.get(at).map(VecDeque::len);
         if let (Some(one), Some(next)) = (len(at), len(at.wrapping_add(1)))

@@ -17,6 +17,7 @@ impl<K: Copy + Ord + Default> SumTree<K> {
     pub fn update(&mut self, key: K, change: impl FnOnce(u128) -> u128) {
         self.update_below(key, change);
         if let Some(upper) = self.split_if_full() {
+            // The tree grows by one level: the two halves of the root become the children of a new one.
             let children = vec![std::mem::take(self), upper];
             *self = Self { entries: children.iter().filter_map(Self::summary).collect(), children };
         } else if self.children.len() == 1 {
@@ -24,7 +25,7 @@ impl<K: Copy + Ord + Default> SumTree<K> {
         }
     }
 
-    /// Returns the wrapping difference of the quantity, so that an inner node need not read all entries of its child.
+    /// Changes `key` in this subtree. Returns the wrapping difference of its quantity, so that the parent need not sum this node again.
     fn update_below(&mut self, key: K, change: impl FnOnce(u128) -> u128) -> u128 {
         let found = self.entries.binary_search_by_key(&key, |&(key, _)| key);
         if self.children.is_empty() {
@@ -38,6 +39,7 @@ impl<K: Copy + Ord + Default> SumTree<K> {
             }
             return new.wrapping_sub(old);
         }
+        // The key belongs to the last child whose least key is not greater, or else to the first child.
         let at = found.unwrap_or_else(|next| next.saturating_sub(1));
         let difference = self.children[at].update_below(key, change);
         let mut total = self.entries[at].1.wrapping_add(difference);
@@ -73,6 +75,7 @@ impl<K: Copy + Ord + Default> SumTree<K> {
         if end == 0 || self.children.is_empty() {
             return sum(&self.entries[..end]);
         }
+        // Only the last child that starts within the prefix can extend beyond it.
         sum(&self.entries[..end - 1]) + self.children[end - 1].prefix_sum(is_included)
     }
 

@@ -10,14 +10,12 @@ use serde::{Deserialize, Serialize};
 #[serde(into = "u64", try_from = "u64")]
 pub struct U56([u8; 7]);
 
-/// The error for a number that does not fit in 56 bits.
 #[derive(Debug, thiserror::Error)]
 #[error("{0} is not below 2^56")]
 pub struct TooLarge(u64);
 
 impl U56 {
-    /// # Panics
-    /// If `number` does not fit in 56 bits.
+    /// Converts a number that must fit in 56 bits.
     pub fn of(number: u64) -> Self {
         number.try_into().expect("totals are range-checked, and counters cannot reach 2^56")
     }
