@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::digest::DigestInput;
 use super::{DigestKind, digest};
 use crate::codec::tagged::tagged;
+use crate::collections::slot_set::set_bits;
 use crate::{Actor, ClusterTime, CountTime, RunId, Seq, StoreId, UtcMillis, codec};
 
 const WORD_BITS: usize = u64::BITS as usize;
@@ -61,9 +62,8 @@ impl Agreement {
     /// The ordinals of the rows that are in this agreement and in none of `others`, in ascending order.
     pub fn ordinals_without<'a>(&'a self, others: &'a [Arc<Self>]) -> impl Iterator<Item = usize> + 'a {
         self.words.iter().enumerate().flat_map(move |(index, &word)| {
-            let rest = others.iter().fold(word, |rest, other| rest & !other.word(index));
-            let bits = if rest == 0 { 0..0 } else { 0..WORD_BITS };
-            bits.filter(move |bit| rest >> bit & 1 == 1).map(move |bit| index * WORD_BITS + bit)
+            let only_here = others.iter().fold(word, |rest, other| rest & !other.word(index));
+            set_bits(only_here).map(move |bit| index * WORD_BITS + bit as usize)
         })
     }
 
@@ -88,6 +88,7 @@ impl Agreement {
     }
 }
 
+/// The digest of one bitmap word. An empty word has none, so that the length of the bitmap does not affect the digest.
 fn word_digest(id: u128, index: usize, word: u64) -> u128 {
     if word == 0 {
         return 0;
@@ -152,6 +153,7 @@ impl Agreements {
             agreement.words.reserve_exact(words - agreement.words.len());
             agreement.words.resize(words, 0);
         }
+        // Ordinals that share a word are applied together, so that the word is rehashed once.
         for in_word in ordinals.chunk_by(|one, next| one / WORD_BITS == next / WORD_BITS) {
             let index = in_word[0] / WORD_BITS;
             let bits = in_word.iter().fold(0, |bits, ordinal| bits | 1_u64 << (ordinal % WORD_BITS));

@@ -35,7 +35,6 @@ tagged! {
 }
 
 impl ApiKey {
-    /// The key's contribution to the digest.
     pub fn digest(&self) -> u128 {
         let bytes = match self.tagged.if_any() {
             Some(tagged) => codec::encode(&(self, tagged)),

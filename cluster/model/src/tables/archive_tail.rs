@@ -97,9 +97,9 @@ impl ArchiveTail {
 
     /// Removes the oldest record if it is at or before `covered`.
     pub fn pop_covered(&mut self, covered: Seq) -> Option<ArchivedRecord> {
-        self.records.front().filter(|oldest| oldest.position <= covered)?;
-        let record = self.records.pop_front()?;
+        let record = self.records.pop_front_if(|oldest| oldest.position <= covered)?;
         for id in record.ids() {
+            // The index keeps an id that has a newer version in the tail.
             if let Ok(entry) = self.newest.find_entry(index_hash(id), |known| *known == (id, record.position))
             {
                 entry.remove();

@@ -119,7 +119,12 @@ pub fn hash(kind: DigestKind, bytes: &[u8]) -> u128 {
 
 /// The digest of the tagged fields of the record `id`. It is 0 without any, so that a record that uses none keeps its digest.
 pub fn of_tagged(kind: DigestKind, id: Uuid, tagged: Option<&impl Serialize>) -> u128 {
-    tagged.map_or(0, |tagged| hash(kind, &codec::encode(&(id.as_u128(), tagged))))
+    of_optional(kind, id.as_u128(), tagged)
+}
+
+/// Like [`of_tagged`], for another optional part of a record. `id` is hashed in its own encoding, and not as a number.
+pub fn of_optional(kind: DigestKind, id: impl Serialize, part: Option<&impl Serialize>) -> u128 {
+    part.map_or(0, |part| hash(kind, &codec::encode(&(id, part))))
 }
 
 #[cfg(test)]

@@ -28,8 +28,9 @@ impl Group {
 
     /// The rank of `store` in the group's order of preference, or `None` if it is not a member. `hash` is the interner's hash of its id.
     pub fn position(&self, store: &StoreId, hash: u128) -> Option<usize> {
-        let rest = &self.positions[self.positions.partition_point(|&(other, _)| other < hash as u32)..];
-        let same_hash = rest.iter().take_while(|&&(other, _)| other == hash as u32);
+        let hash = hash as u32;
+        let first = self.positions.partition_point(|&(other, _)| other < hash);
+        let same_hash = self.positions[first..].iter().take_while(|&&(other, _)| other == hash);
         same_hash.map(|&(_, position)| position as usize).find(|&position| self.stores[position] == *store)
     }
 
@@ -37,7 +38,6 @@ impl Group {
         GroupView { group: id.clone(), stores: self.stores.to_vec(), strategy: self.strategy }
     }
 
-    /// The group's contribution to the digest.
     pub fn digest(&self, id: &GroupId) -> u128 {
         let mut bytes = codec::encode(&(id, &*self.stores));
         bytes.extend(self.strategy.unless_default().map(|strategy| strategy as u8));

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::collections::slot::Slot;
-use crate::collections::slot_set::SlotSet;
+use crate::collections::slot_set::{SlotSet, set_bits};
 use crate::collections::sorted::SortedSet;
 use crate::{Owner, Reference, UtcMillis};
 
@@ -65,7 +65,6 @@ impl Facet {
         Self::Row { item, store: first, group: 0 }..=Self::Row { item, store: last, group: u16::MAX }
     }
 
-    /// The range that contains only this facet.
     pub const fn only(self) -> RangeInclusive<Self> {
         self..=self
     }
@@ -79,8 +78,7 @@ pub type Classes = u32;
 
 /// The position of each bit that is set in `classes`, in ascending order.
 fn class_indexes(classes: Classes) -> impl Iterator<Item = usize> {
-    let rests = std::iter::successors(Some(classes), |rest| Some(rest & rest.wrapping_sub(1)));
-    rests.take_while(|&rest| rest != 0).map(|rest| rest.trailing_zeros() as usize)
+    set_bits(classes.into()).map(|bit| bit as usize)
 }
 
 /// Where a record is listed, and the key by which it is sorted there.
@@ -102,9 +100,9 @@ impl<K: Eq> Listing<K> {
     fn without(&self, other: Option<&Self>) -> impl Iterator<Item = (usize, Facet)> {
         let other = other.filter(|other| other.key == self.key);
         self.facets.iter().flat_map(move |&facet| {
-            let shared = other.filter(|other| other.facets.binary_search(&facet).is_ok());
-            class_indexes(self.classes & !shared.map_or(0, |other| other.classes))
-                .map(move |class| (class, facet))
+            let with_facet = other.filter(|other| other.facets.binary_search(&facet).is_ok());
+            let shared_classes = with_facet.map_or(0, |other| other.classes);
+            class_indexes(self.classes & !shared_classes).map(move |class| (class, facet))
         })
     }
 }
@@ -233,8 +231,9 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
     /// Replaces or removes the listing of `slot`, updating only the postings that differ. Returns the work done: old plus new facets.
     pub fn set(&mut self, slot: S, new: Option<Listing<K>>) -> usize {
         let old = self.listings.get(&slot);
-        let facets = old.into_iter().chain(&new).map(|listing| listing.facets.len()).sum();
+        let mut work = 0;
         for facet in old.into_iter().chain(&new).flat_map(|listing| &listing.facets) {
+            work += 1;
             if let Facet::Store(store) = *facet {
                 self.store_changes.record(store);
             }
@@ -244,6 +243,7 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
                 let Entry::Occupied(mut list) = self.by_class[class].entry(facet) else {
                     unreachable!("a listing has its postings")
                 };
+                // A list is removed together with its last posting.
                 match list.get_mut() {
                     Postings::Many(set) if set.len() > 1 => set.remove(&(old.key, slot)),
                     Postings::Few(few) if few.len() > 1 => few.retain(|&(_, other)| other != slot),
@@ -260,7 +260,7 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
         } else {
             self.listings.remove(&slot);
         }
-        facets
+        work
     }
 
     /// Marks `store` as changed for [`Self::is_unchanged`], for a change that affects list results but no listing.
@@ -297,11 +297,12 @@ impl<K: Copy + Ord, S: Slot> ListIndex<K, S> {
     pub fn candidates(&self, classes: Classes, conditions: &[Condition]) -> Vec<&Postings<K, S>> {
         let mut best = Vec::from_iter(self.lists(classes, Facet::All.only()).map(|(_, list)| list));
         for condition in conditions {
-            let mut allowance: usize = best.iter().map(|list| list.len()).sum();
+            // The condition is dropped as soon as it has as many postings as the best so far, or too many lists to merge.
+            let mut postings_left: usize = best.iter().map(|list| list.len()).sum();
             let lists = condition.iter().flat_map(|facets| self.lists(classes, facets.clone()));
             let shorter = lists.enumerate().map(|(position, (_, list))| {
-                allowance = allowance.saturating_sub(list.len());
-                (allowance > 0 && position < MAX_MERGED).then_some(list)
+                postings_left = postings_left.saturating_sub(list.len());
+                (postings_left > 0 && position < MAX_MERGED).then_some(list)
             });
             best = shorter.collect::<Option<_>>().unwrap_or(best);
         }

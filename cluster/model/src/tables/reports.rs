@@ -91,7 +91,8 @@ impl FiledReport {
     /// Whether the report has units that its document does not cover. A return is excused if `explains_returns`, which says that sales
     /// outside the order account for the extra units.
     pub fn conflicts(&self, explains_returns: bool) -> bool {
-        !(self.is_covered() || (self.act == Act::Return && explains_returns))
+        let is_excused = self.act == Act::Return && explains_returns;
+        !self.is_covered() && !is_excused
     }
 
     /// Whether the document accounts for every unit that is booked for this report.

@@ -42,12 +42,12 @@ impl PackedTimes {
 const _: () = assert!(size_of::<PackedTimes>() + size_of::<RowSlot>() == 20);
 
 /// `number` in six bytes, or `None` if it does not fit.
-fn narrow(number: u64) -> Option<[u8; 6]> {
+pub(super) fn narrow(number: u64) -> Option<[u8; 6]> {
     let [0, 0, bytes @ ..] = number.to_be_bytes() else { return None };
     Some(bytes)
 }
 
-fn widen(bytes: [u8; 6]) -> u64 {
+pub(super) fn widen(bytes: [u8; 6]) -> u64 {
     let mut wide = [0; 8];
     wide[2..].copy_from_slice(&bytes);
     u64::from_be_bytes(wide)
@@ -104,7 +104,8 @@ impl RowTimesTable {
     /// Stores a row's times: packed if they fit in 48 bits, and otherwise in `oversized`. Rows with the same count time share one copy.
     pub fn set(&mut self, row: RowSlot, times: RowTimes) {
         let old = self.packed(row);
-        if old == PackedTimes::default() {
+        let has_never_had_times = old == PackedTimes::default();
+        if has_never_had_times {
             if times == RowTimes::default() {
                 return;
             }
@@ -113,8 +114,8 @@ impl RowTimesTable {
             self.oversized.remove(&row);
         }
         let old_count = old.count_position();
-        let new = if let Some((newest_stated, last_stated)) =
-            narrow_time(times.newest_stated).zip(narrow(times.last_stated))
+        let new = if let Some(newest_stated) = narrow_time(times.newest_stated)
+            && let Some(last_stated) = narrow(times.last_stated)
         {
             let count = times.latest_count.map_or(NO_COUNT, |time| self.share(time, old_count) + 1);
             PackedTimes { count, newest_stated, last_stated }
@@ -122,9 +123,12 @@ impl RowTimesTable {
             self.oversized.insert(row, times);
             PackedTimes { count: OVERSIZED, ..PackedTimes::default() }
         };
-        if let Some(position) = old_count.filter(|_| new.count != old.count) {
+        if let Some(position) = old_count
+            && new.count != old.count
+        {
             self.release(position);
         }
+        // A write may copy a page that a snapshot shares, so an unchanged row is not written.
         if new != old {
             self.rows.grow_to(row.index() + 1);
             *self.rows.get_mut(row) = new;

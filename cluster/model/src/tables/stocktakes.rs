@@ -107,8 +107,8 @@ impl Stocktake {
         let counters = self.counters.values().cloned().map(StocktakeRecord::Counter);
         let unreviewed =
             counters.chain(self.ignores_repetitions.then_some(StocktakeRecord::IgnoresRepetitions));
-        // 48 bits are exact in JavaScript.
         let hashes = unreviewed.map(|record| record.digest(self.header.id));
+        // Only the top 48 bits are kept, so that the version is exact as a JavaScript number.
         (hashes.fold(self.digest(), u128::wrapping_sub) >> 80) as u64
     }
 
@@ -240,6 +240,7 @@ impl Stocktake {
             }
             StocktakeRecord::Tally(item, tally) => {
                 let id = bytes(&tally.id);
+                // The new tally may name another item than the one that it replaces, and so have another key.
                 let old = self.item_of.set(id, Some(bytes(&item))).and_then(|old_item| {
                     let key = tally_key(&old_item, id);
                     let old_tally = unpack_tally(&key, &self.tallies.set(&key, None)?);
@@ -411,8 +412,11 @@ impl Stocktakes {
             None => self.active.entry(header.store.clone()).or_default().insert(header.id),
         };
         self.by_store.entry(header.store.clone()).or_default().insert(header.id);
-        self.ended_with_lines
-            .extend(header.ended_at.filter(|_| !header.lines_removed).map(|at| (at, header.id)));
+        if let Some(at) = header.ended_at
+            && !header.lines_removed
+        {
+            self.ended_with_lines.insert((at, header.id));
+        }
         if header.status == StocktakeStatus::Posting {
             self.posting.insert(header.id);
         }

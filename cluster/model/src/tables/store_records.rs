@@ -18,7 +18,6 @@ pub struct StoreRecords {
     changes: BTreeSet<(UtcMillis, StoreId)>,
 }
 
-/// A record's contribution to the digest.
 pub fn digest(store: &StoreId, record: &StoreRecord) -> u128 {
     digest::hash(DigestKind::StoreRecord, &codec::encode(&(store, record)))
 }

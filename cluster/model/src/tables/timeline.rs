@@ -151,6 +151,7 @@ impl Timeline {
         self.window.push_back(change);
         let last_stated = self.horizon.evicted_changes + self.window.len() as u64;
         replace(sum, 0, change.digest(last_stated));
+        // A barrier has a delta of 0 and no real time, so it must not become the row's newest stated time.
         let newest_stated = times.newest_stated.max((delta != 0).then_some(occurred_at));
         self.set_row(sum, row, RowTimes { newest_stated, last_stated, ..times });
     }
@@ -164,12 +165,15 @@ impl Timeline {
     /// The net change of the row that was committed after the leader's look-up at `read_at`, but occurred at or before `time`. A count at
     /// `time` includes it although the look-up missed it. Fails if the window cannot tell, so that the look-up must be repeated.
     pub fn stated_since(&self, row: RowSlot, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
-        let (mut number, mut sum) = (self.of_row(row).last_stated, 0);
+        // Walks the row's changes from the newest back to the look-up.
+        let mut number = self.of_row(row).last_stated;
+        let mut sum = 0;
         while let Some(change) = self.change(number) {
             if change.seq <= read_at {
                 return Ok(sum);
             }
-            if change.delta == 0 {
+            let is_barrier = change.delta == 0;
+            if is_barrier {
                 return Err(BeyondWindow);
             }
             if change.occurred_at <= time {
@@ -177,7 +181,8 @@ impl Timeline {
             }
             number = change.previous;
         }
-        if number != 0 && self.horizon.last_evicted > read_at { Err(BeyondWindow) } else { Ok(sum) }
+        let may_have_missed_change = number != 0 && self.horizon.last_evicted > read_at;
+        if may_have_missed_change { Err(BeyondWindow) } else { Ok(sum) }
     }
 
     /// The change with this number, or `None` if it has been evicted or the number is 0.
@@ -219,6 +224,7 @@ impl Timeline {
 
     /// Undoes the one command that ran after `mark` was taken.
     pub fn roll_back(&mut self, mark: &TimelineMark) {
+        // If the command pushed a change into a full window, that change goes and the one that it evicted comes back.
         if self.horizon.evicted_changes > mark.horizon.evicted_changes
             && let Some(oldest) = mark.oldest
         {
@@ -326,6 +332,7 @@ impl CountTime {
                 original.seq <= through && (is_named || original.committed_at <= at)
             }
             (Self::Seen { at, seen, through }, None) => {
+                // A sale that was only booked has left its goods on the shelf, where the counter still saw them.
                 let has_moved = original.committed_at <= at && !original.tagged.is_sale_on_books;
                 original.seq <= seen || (has_moved && original.seq <= through)
             }

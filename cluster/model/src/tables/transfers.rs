@@ -19,7 +19,7 @@ use crate::collections::sum_tree::SumTree;
 use crate::types::replies::detail::TransferExtension;
 use crate::{
     BlockedGoods, ClusterTime, Incoming, MAX_TOTAL, Reference, Seq, StoreId, TaggedTransfer, TransferDetail,
-    TransferId, TransferStatus, UtcMillis, codec, spelling_key,
+    TransferId, TransferStatus, UtcMillis, spelling_key,
 };
 
 /// The most open and ended transfers to a row that one reference finds. They bound the work of a receipt.
@@ -137,11 +137,8 @@ impl Transfer {
         gone.is_some_and(|gone| gone <= self.qty)
     }
 
-    /// The transfer's contribution to the digest.
     pub fn digest(&self, names: impl Fn(RowSlot) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
-        let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
-        let extension = self.extension().map(|extension| codec::encode(&(self.id, extension)));
         let numbers = [
             self.content,
             self.status as u64,
@@ -161,8 +158,12 @@ impl Transfer {
             .optional(self.ended_at.map(|at| at.0))
             .hash(DigestKind::Transfer)
             .wrapping_add(digest::of_tagged(DigestKind::TaggedTransfer, self.id.uuid(), self.tagged.if_any()))
-            .wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::TransferDetail, &bytes)))
-            .wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::TransferExtension, &bytes)))
+            .wrapping_add(digest::of_optional(DigestKind::TransferDetail, self.id, self.detail.as_ref()))
+            .wrapping_add(digest::of_optional(
+                DigestKind::TransferExtension,
+                self.id,
+                self.extension().as_ref(),
+            ))
     }
 }
 
@@ -299,7 +300,9 @@ impl Transfers {
         }
         self.open_requests -= u64::from(transfer.is_request());
         let qty = u128::from(transfer.in_transit());
-        if let Some(arrivals) = self.arriving.get_mut(&transfer.to).filter(|_| transfer.is_incoming()) {
+        if transfer.is_incoming()
+            && let Some(arrivals) = self.arriving.get_mut(&transfer.to)
+        {
             arrivals.qty -= qty;
             arrivals.slots.remove(&(hash_of(transfer.tagged.reference.as_ref()), ix));
             if let Some(at) = transfer.expected_at() {
@@ -352,11 +355,12 @@ impl Transfers {
         let hash = hash_of(Some(reference));
         let range =
             |is_open| self.by_reference.range((row, hash, is_open, 0)..=(row, hash, is_open, u64::MAX));
-        let found =
-            range(true).take(MAX_OPEN_PER_REFERENCE).chain(range(false).rev().take(MAX_ENDED_PER_REFERENCE));
+        let oldest_open = range(true).take(MAX_OPEN_PER_REFERENCE);
+        let newest_ended = range(false).rev().take(MAX_ENDED_PER_REFERENCE);
+        // Different references can share a hash, so each one is compared.
         let key = spelling_key(reference.as_str());
         let has_key = move |known: &Reference| spelling_key(known.as_str()) == key;
-        let slots = found.map(|(_, ix)| *ix);
+        let slots = oldest_open.chain(newest_ended).map(|(_, ix)| *ix);
         slots.filter(move |&ix| self.get(ix).tagged.reference.as_ref().is_some_and(&has_key))
     }
 
@@ -365,7 +369,9 @@ impl Transfers {
         if self.arrivals(row).is_none() {
             return 0;
         }
-        let (from, until) = ((times.start_bound(), Bound::Unbounded), (Bound::Unbounded, times.end_bound()));
+        let from = (times.start_bound(), Bound::Unbounded);
+        let until = (Bound::Unbounded, times.end_bound());
+        // Both prefix sums also include all earlier rows, which cancel out.
         let early =
             self.dated.prefix_sum(|(to, at)| to < row || (to == row && !from.contains(&UtcMillis(at))));
         let due = self.dated.prefix_sum(|(to, at)| to < row || (to == row && until.contains(&UtcMillis(at))));
@@ -374,8 +380,8 @@ impl Transfers {
 
     /// The earliest date by which the dated transfers to `row` add up to `qty` units, or `None` if they never do. `qty` must not be 0.
     pub fn arrival_of(&self, row: RowSlot, qty: u64) -> Option<UtcMillis> {
-        let (to, at) =
-            self.dated.key_reaching(self.dated.prefix_sum(|(to, _)| to < row) + u128::from(qty))?;
+        let of_earlier_rows = self.dated.prefix_sum(|(to, _)| to < row);
+        let (to, at) = self.dated.key_reaching(of_earlier_rows + u128::from(qty))?;
         (to == row).then_some(UtcMillis(at))
     }
 
@@ -411,9 +417,7 @@ impl Transfers {
     }
 
     pub fn set_sums(&mut self, item: u32, sums: ItemSums) {
-        while self.sums.len() <= item as usize {
-            self.sums.push(ItemSums::default());
-        }
+        self.sums.grow_to(item as usize + 1);
         *self.sums.get_mut(item) = sums;
     }
 

@@ -43,19 +43,15 @@ impl CatalogEntry {
 
     /// Packs a live entry, or builds the tombstone of a deleted one.
     pub fn new(id: &ItemId, item: EntryContent<'_>) -> Self {
-        let deleted = |kept: &TaggedItem| Self {
-            text: id.as_str().into(),
-            components: None,
-            tagged: kept.if_any().cloned().map(Arc::new),
+        let pack = |tagged: &TaggedItem| tagged.if_any().cloned().map(Arc::new);
+        let item = match item {
+            Ok(item) => item,
+            Err(kept) => return Self { text: id.as_str().into(), components: None, tagged: pack(kept) },
         };
-        item.map_or_else(deleted, Self::of)
-    }
-
-    fn of(item: &CatalogItem) -> Self {
         let mut text = format!("{}\n{}", item.item, item.name.as_ref().map_or("", ItemName::as_str));
         text.extend(item.codes.iter().map(|(code, qty)| format!("\n{code}\t{}", qty.get())));
         let components = (!item.components.is_empty()).then(|| item.components.as_slice().into());
-        Self { text: text.into(), components, tagged: item.tagged.if_any().cloned().map(Arc::new) }
+        Self { text: text.into(), components, tagged: pack(&item.tagged) }
     }
 
     pub fn id(&self) -> &str {
@@ -73,6 +69,7 @@ impl CatalogEntry {
 
     /// The optional fields, such as cost, unit and stop-sale. A deleted entry reports the defaults, although it keeps its cost history.
     pub fn tags(&self) -> &TaggedItem {
+        // Only an entry with a cost history keeps fields after its deletion, so the others need not parse their text.
         let is_live = |tags: &&TaggedItem| !tags.has_cost_history() || self.name().is_some();
         self.tagged.as_deref().filter(is_live).unwrap_or(&TaggedItem::NONE)
     }
@@ -222,7 +219,8 @@ impl Catalog {
     /// Replaces the scale-label rules, and returns the change that the caller must add to the state's digest.
     pub fn set_scale_labels(&mut self, rules: Vec<ScaleLabel>) -> u128 {
         let change = labels_digest(&rules).wrapping_sub(labels_digest(&self.scale_labels));
-        (self.scale_labels, self.digest) = (rules, self.digest.wrapping_add(change));
+        self.scale_labels = rules;
+        self.digest = self.digest.wrapping_add(change);
         change
     }
 
@@ -278,8 +276,8 @@ impl Catalog {
         let entry = self.entries.get(ix);
         entry.codes().for_each(|(code, _)| self.by_code.insert(hash(&key_of(code)), ix));
         self.tagged += u64::from(entry.tagged.is_some());
-        self.stop_sales.extend(entry.tags().stop_sale.as_ref().map(|_| ix));
         if entry.tags().stop_sale.is_some() {
+            self.stop_sales.insert(ix);
             self.stopped_digest = self.stopped_digest.wrapping_add(entry.digest());
         }
         self.launches.extend(entry.tags().launch.as_deref().map(|launch| (entry.item(), launch.clone())));
@@ -291,8 +289,7 @@ impl Catalog {
         if entry.is_rowless() {
             self.rowless_digest = self.rowless_digest.wrapping_add(entry.digest());
         }
-        let Some(components) = &entry.components else { return };
-        for (item, _) in components.iter() {
+        for (item, _) in entry.components.as_deref().unwrap_or_default() {
             self.kits_with.entry(item.clone()).or_default().insert(ix);
         }
     }
@@ -315,8 +312,7 @@ impl Catalog {
         if entry.is_rowless() {
             self.rowless_digest = self.rowless_digest.wrapping_sub(entry.digest());
         }
-        let Some(components) = &entry.components else { return };
-        for (item, _) in components.iter() {
+        for (item, _) in entry.components.as_deref().unwrap_or_default() {
             remove_slot(&mut self.kits_with, item, ix);
         }
     }
@@ -330,7 +326,6 @@ impl Catalog {
         self.entries.len() as u64
     }
 
-    /// The table's contribution to the digest.
     pub fn digest(&self) -> u128 {
         self.digest
     }

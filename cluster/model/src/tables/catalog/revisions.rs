@@ -31,9 +31,7 @@ impl CatalogRevisions {
 
     /// Assigns the next revision to the entry in `slot`, and returns the change that the caller must add to the digest.
     pub fn raise(&mut self, slot: u32) -> u128 {
-        while self.by_slot.len() <= slot as usize {
-            self.by_slot.push(0);
-        }
+        self.by_slot.grow_to(slot as usize + 1);
         let new = self.latest() + 1;
         let old = std::mem::replace(self.by_slot.get_mut(slot), new);
         self.slots.remove(&old);

@@ -86,6 +86,7 @@ impl ExpiryIndex {
             self.lists.resize_with(list + 1, SortedSet::default);
         }
         self.lists[list].insert(IndexedLine { row, key, qty });
+        // `units_due` never revisits the keys that its cached total covers.
         if let Some(sum) = self.sums.get_mut(&row).filter(|sum| key <= sum.upto) {
             sum.units += qty;
         }

@@ -165,7 +165,7 @@ impl Serialize for HoldLines {
 impl<'de> Deserialize<'de> for HoldLines {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         Ok(match Written::deserialize(deserializer)? {
-            Written::One(line) => [line].into_iter().collect(),
+            Written::One(line) => Self::one(line),
             Written::Many(lines) => lines.into_iter().collect(),
         })
     }

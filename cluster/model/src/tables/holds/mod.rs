@@ -1,6 +1,6 @@
 //! The table of holds: open ones ordered by deadline, and ended ones until their retention window is over.
 //!
-//! The reserve, hold, order and expiry commands change it.
+//! The reserve, hold, order and expiry commands change it. An open hold is *overdue* from its deadline until a log entry expires it.
 
 pub mod expiry_index;
 pub mod lines;
@@ -154,10 +154,10 @@ impl Hold {
 
     /// An ended hold is `Confirmed` if any unit was sold. Otherwise its status follows the action that ended it.
     pub fn status(&self) -> HoldStatus {
-        let sold = self.lines.iter().any(|line| line.confirmed > 0);
+        let has_sold = self.lines.iter().any(|line| line.confirmed > 0);
         match self.ended_by {
             None => HoldStatus::Held,
-            Some(_) if sold => HoldStatus::Confirmed,
+            Some(_) if has_sold => HoldStatus::Confirmed,
             Some(EndedBy::Confirm) => HoldStatus::Confirmed,
             Some(EndedBy::Release | EndedBy::Replacement) => HoldStatus::Released,
             Some(EndedBy::Expiry) => HoldStatus::Expired,
@@ -183,6 +183,11 @@ impl Hold {
     pub fn list_key(&self) -> HoldListKey {
         let at = if self.ended_by.is_some() { self.ended_at } else { self.deadline().unwrap_or(NEVER) };
         (at, self.made_seq)
+    }
+
+    fn sort_key(&self, ix: HoldSlot) -> HoldSortKey {
+        let (at, made_seq) = self.list_key();
+        HoldSortKey { at, made_seq, ix }
     }
 
     /// Whether this is an order's current hold, which is evicted only together with the order.
@@ -220,10 +225,10 @@ impl Hold {
             .numbers(&[u64::from(self.order.is_some())])
             .optional(self.deadline().map(|deadline| deadline.0))
             .numbers(&[self.content, self.made_seq, self.last_seq, ended_by, self.ended_at.0])
-            .hash(DigestKind::Hold);
-        let head = head.wrapping_add(Self::kind_digest(self.id, self.kind));
-        let head = if self.is_forced { head.wrapping_add(Self::forced_digest(self.id)) } else { head };
-        let head = head.wrapping_add(self.terms.digest(self.id));
+            .hash(DigestKind::Hold)
+            .wrapping_add(Self::kind_digest(self.id, self.kind))
+            .wrapping_add(if self.is_forced { Self::forced_digest(self.id) } else { 0 })
+            .wrapping_add(self.terms.digest(self.id));
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (position, line)| {
             let row = names(line.row);
             let numbers =
@@ -315,7 +320,6 @@ pub struct Holds {
     /// The number of ended holds by status: confirmed, released, expired.
     ended_as: [u64; 3],
     pub waiting: WaitingUnits,
-    /// See [`Self::ended_bytes`].
     ended_bytes: u64,
 }
 
@@ -377,14 +381,15 @@ impl Holds {
             self.ended_as[status] += 1;
             self.ended_bytes += hold.accounted_bytes();
         }
+        let key = hold.sort_key(ix);
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
-            self.kept.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
+            self.kept.insert(key);
         } else if hold.ended_by.is_some() {
-            self.ended.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
-        } else if let Some(deadline) = hold.deadline() {
-            let key = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
+            self.ended.insert(key);
+        } else if hold.deadline().is_some() {
             self.deadlines.insert(key);
             self.lines += hold.lines.len();
+            // The scans that count and index holds never revisit a key that they have passed.
             self.due += u64::from(key <= self.counted);
             if key <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
@@ -392,7 +397,7 @@ impl Holds {
                 }
             }
         } else {
-            self.undated.insert(HoldSortKey { at: NEVER, made_seq: hold.made_seq, ix });
+            self.undated.insert(key);
         }
     }
 
@@ -404,12 +409,12 @@ impl Holds {
             self.ended_as[status] -= 1;
             self.ended_bytes -= hold.accounted_bytes();
         }
+        let key = hold.sort_key(ix);
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
-            self.kept.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
+            self.kept.remove(&key);
         } else if hold.ended_by.is_some() {
-            self.ended.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
-        } else if let Some(deadline) = hold.deadline() {
-            let key = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
+            self.ended.remove(&key);
+        } else if hold.deadline().is_some() {
             self.deadlines.remove(&key);
             self.lines -= hold.lines.len();
             self.due -= u64::from(key <= self.counted);
@@ -419,7 +424,7 @@ impl Holds {
                 }
             }
         } else {
-            self.undated.remove(&HoldSortKey { at: NEVER, made_seq: hold.made_seq, ix });
+            self.undated.remove(&key);
         }
     }
 
@@ -428,9 +433,20 @@ impl Holds {
     pub fn advance_to(&mut self, now: ClusterTime) {
         let step_ms = now.since(self.now).min(MAX_STEP_MS);
         self.now = now;
-        let last = HoldSortKey::last_at(now);
+        self.count_overdue();
+        let added_lines = self.lines.saturating_sub(self.lines_before);
+        self.lines_before = self.lines;
+        if self.burst_indexing_start().is_some_and(|at| at <= now) {
+            let line_budget = step_ms as usize * INDEXED_LINES_PER_MS + added_lines;
+            self.index_by_row(now.plus(self.lead_ms()), line_budget);
+        }
+    }
+
+    /// Adds at most [`MAX_COUNTED_PER_ENTRY`] newly overdue holds to `due`. The next entry continues after the last of them.
+    fn count_overdue(&mut self) {
+        let last = HoldSortKey::last_at(self.now);
         let mut new = 0;
-        if self.next_due().is_some_and(|(deadline, _)| deadline <= now) {
+        if self.has_overdue() {
             let due = self.deadlines.after(self.counted).take_while(|key| **key <= last);
             for &key in due.take(MAX_COUNTED_PER_ENTRY) {
                 new += 1;
@@ -440,11 +456,6 @@ impl Holds {
         self.due += new as u64;
         if new < MAX_COUNTED_PER_ENTRY {
             self.counted = last;
-        }
-        let added = self.lines.saturating_sub(self.lines_before);
-        self.lines_before = self.lines;
-        if self.burst_indexing_start().is_some_and(|at| at <= now) {
-            self.index_by_row(now.plus(self.lead_ms()), step_ms as usize * INDEXED_LINES_PER_MS + added);
         }
     }
 
@@ -535,7 +546,9 @@ impl Holds {
 
     /// The ended holds after `key`, by the start of their retention window and then in creation order.
     pub fn ended_after(&self, key: HoldSortKey) -> impl Iterator<Item = HoldSortKey> {
-        let (mut ended, mut kept) = (self.ended.after(key).peekable(), self.kept.after(key).peekable());
+        let mut ended = self.ended.after(key).peekable();
+        let mut kept = self.kept.after(key).peekable();
+        // Merges the two sorted sets by always taking the smaller of their next keys.
         std::iter::from_fn(move || {
             let first_kept = kept.peek().copied();
             ended.next_if(|key| first_kept.is_none_or(|kept| *key < kept)).or_else(|| kept.next()).copied()
@@ -554,7 +567,8 @@ impl Holds {
         }
         let due = self.deadlines.iter().take_while(|key| **key <= HoldSortKey::last_at(by));
         let lines = due.flat_map(|key| self.holds.get(key.ix).lines.iter());
-        Some(Vec::from_iter(lines.map(|line| line.row).take(most + 1))).filter(|rows| rows.len() <= most)
+        let rows = Vec::from_iter(lines.map(|line| line.row).take(most + 1));
+        (rows.len() <= most).then_some(rows)
     }
 
     /// Open holds that have a deadline, the earliest first.

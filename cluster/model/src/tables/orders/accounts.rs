@@ -1,5 +1,6 @@
 //! An order's money, as one *account* for each payment: what it brought, less its refunds. Accounts are derived, and never stored. An
-//! [`Owed`] names money to be paid back, which is either a whole payment or a refund of a part of one.
+//! [`Owed`] names money to be paid back, which is either a whole payment or a refund of a part of one. An *unpriced* refund has no amount.
+//! A refund is *withdrawn* if its payment was charged back, and *suspended* as [`Order::is_suspended`] says.
 
 use crate::tables::Order;
 use crate::{Amount, OrderDetail, Owed, Payment, PaymentId, PaymentState, Refund};
@@ -19,26 +20,26 @@ impl Account<'_> {
     }
 }
 
+/// The total of the refunds that state an amount, in minor units.
+fn stated_total<'a>(refunds: impl Iterator<Item = &'a Refund>) -> u64 {
+    refunds.filter_map(|refund| refund.amount).map(|amount| amount.minor_units()).fold(0, u64::saturating_add)
+}
+
 impl Order {
     /// Computes how much of `payment` can still be refunded. Refunds count against it whether or not they have been paid yet.
     pub fn account<'a>(&self, payment: &'a Payment) -> Account<'a> {
         let refunds = || self.standing_refunds().filter(|refund| refund.payment == payment.id);
-        let amounts = || refunds().map(|refund| refund.amount);
-        let claimed =
-            amounts().flatten().fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
         Account {
             payment: &payment.id,
-            rest: payment.amount.map(|paid| paid.less(claimed)),
-            has_unpriced: amounts().any(|amount| amount.is_none()),
+            rest: payment.amount.map(|paid| paid.less(stated_total(refunds()))),
+            has_unpriced: refunds().any(|refund| refund.amount.is_none()),
         }
     }
 
     /// What a payment brought, less the refunds that have been paid from it.
     pub fn unrefunded(&self, payment: &Payment) -> Option<Amount> {
         let paid = self.refunds().iter().filter(|refund| refund.payment == payment.id && !refund.is_due());
-        let amounts = paid.filter_map(|refund| refund.amount);
-        let refunded = amounts.fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
-        payment.amount.map(|amount| amount.less(refunded))
+        payment.amount.map(|amount| amount.less(stated_total(paid)))
     }
 
     /// The refunds that draw on a payment and have not been paid, oldest first.
@@ -123,6 +124,7 @@ impl Order {
                 payment.state = PaymentState::Accepted;
                 shown.tagged.withdrawn_payments.push(payment.id.clone());
             }
+            // A refund without an amount may take at most the rest of its payment, which is its *cap*.
             if let Account { rest: Some(cap), has_unpriced: true, .. } = self.account(payment) {
                 shown.tagged.refund_caps.push((payment.id.clone(), cap));
             }

@@ -42,9 +42,7 @@ impl Order {
     }
 
     /// Resolves the idempotency key that a caller reports: the earlier attempt with that `key`, or `None` for no key or the current one.
-    ///
-    /// # Errors
-    /// If the refund has never had that key.
+    /// A key that the refund has never had is refused.
     pub fn earlier_attempt_with_key(
         &self,
         owed: &Owed,
@@ -58,8 +56,8 @@ impl Order {
         earlier.map(Some).ok_or_else(|| Refusal::UnknownRefund { refund: key.clone() })
     }
 
-    /// Like [`Self::earlier_attempt_with_key`], for a report that a refund has failed. A report without a key refers to the first attempt, so that a
-    /// retry of that report does not fail the second attempt too.
+    /// Like [`Self::earlier_attempt_with_key`], for a report that a refund has failed. A report without a key refers to the first attempt,
+    /// so that a retry of that report does not fail the second attempt too.
     pub fn failed_attempt(
         &self,
         owed: &Owed,

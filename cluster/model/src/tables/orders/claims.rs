@@ -70,13 +70,16 @@ impl Claims {
     /// The unpicked units that are queued behind `claim` on its row. A shortage falls on those before it reaches `claim`. With
     /// `committed_first`, all unpaid orders are behind all committed ones.
     pub fn behind(&self, claim: &RowClaim, committed_first: bool) -> u64 {
-        let through =
-            |is_unpaid, place| self.queue.prefix_sum(|other| other <= (claim.row, is_unpaid, place));
-        let behind = if committed_first {
-            through(true, u64::MAX) - through(claim.is_unpaid, claim.place)
+        // A row's queue has the committed orders and then the unpaid ones. These are its prefix sums up to a place in either part.
+        let through_committed = |place| self.queue.prefix_sum(|key| key <= (claim.row, false, place));
+        let through_unpaid = |place| self.queue.prefix_sum(|key| key <= (claim.row, true, place));
+        let behind = if !committed_first {
+            let later_committed = through_committed(u64::MAX) - through_committed(claim.place);
+            later_committed + (through_unpaid(u64::MAX) - through_unpaid(claim.place))
+        } else if claim.is_unpaid {
+            through_unpaid(u64::MAX) - through_unpaid(claim.place)
         } else {
-            let later = |is_unpaid| through(is_unpaid, u64::MAX) - through(is_unpaid, claim.place);
-            later(false) + later(true)
+            through_unpaid(u64::MAX) - through_committed(claim.place)
         };
         u64::try_from(behind).unwrap_or(u64::MAX)
     }

@@ -31,6 +31,7 @@ impl Order {
     pub(super) fn replaced_refunds(&self) -> Vec<(RefundId, Option<RefundId>)> {
         let replaced = |(owed, hold): &(Owed, RefundHold)| {
             let (Owed::Refund(id), RefundHold::Replaced(amount)) = (owed, hold) else { return None };
+            // A replacement is recognised by its content hash. Only a release with a stated amount has such a hash.
             let content = amount.map(|amount| release_hash(owed, amount));
             let replacement = self.refunds().iter().find(|refund| Some(refund.content) == content);
             Some((id.clone(), replacement.map(|refund| refund.id.clone())))
@@ -92,7 +93,8 @@ impl Order {
 
     /// Moves suspended refunds to lists of their own in an order's view, because older clients pay all that the ordinary lists show as due.
     pub(super) fn add_held_refunds_to_view(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
-        if self.tagged.rare.holds.is_empty() && self.tagged.rare.paid_for.is_empty() {
+        let is_view_unchanged = self.tagged.rare.holds.is_empty() && self.tagged.rare.paid_for.is_empty();
+        if is_view_unchanged {
             return;
         }
         for mut refund in std::mem::take(&mut shown.refunds) {
@@ -109,6 +111,7 @@ impl Order {
                 }
             }
         }
+        // A payment that is owed as a whole has no refund record, so it is shown as accepted while its refund is suspended.
         for known in payments.iter_mut().filter(|payment| payment.state == PaymentState::RefundDue) {
             let of = Owed::Payment(known.id.clone());
             if self.is_suspended(&of) {

@@ -1,6 +1,6 @@
 //! The table of orders: those that await payment or fulfillment, and ended ones until their retention window is over.
 //!
-//! The order and expiry commands change it. This file has the stored order.
+//! The order and expiry commands change it. This file has the stored order. [`accounts`] defines the terms for its money.
 
 pub mod accounts;
 pub mod attempts;
@@ -28,7 +28,7 @@ use crate::version::Rules;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
-    RefundKey, Refusal, Return, Seq, StoreId, UtcMillis, codec,
+    RefundKey, Refusal, Return, Seq, StoreId, UtcMillis,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -167,15 +167,7 @@ impl Order {
         if rules.order_versions {
             let shown = detail.get_or_insert_default();
             shown.tagged.version = Some(self.version());
-            shown.tagged.reported.clone_from(&self.tagged.rare.reported);
-            shown.tagged.refund_causes.clone_from(&self.tagged.rare.refund_causes);
-            shown.tagged.weights.clone_from(&self.tagged.rare.weights);
-            shown.tagged.uncaptured.clone_from(&self.tagged.rare.uncaptured);
-            shown.tagged.revoked.clone_from(&self.tagged.rare.revoked);
-            shown.tagged.is_withheld = self.tagged.rare.is_withheld && self.awaits_fulfillment();
-            shown.tagged.lacks_payment = !self.tagged.rare.revoked.is_empty() && !self.is_captured();
-            // An immediate order keeps the time, because that is when its goods were sold.
-            shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
+            self.add_rare_fields_to_view(shown);
             self.add_accounts_to_view(&mut payments, shown);
             if rules.refunds_follow_provider {
                 shown.tagged.replaced_refunds = self.replaced_refunds();
@@ -183,6 +175,19 @@ impl Order {
         }
         let reference = self.reference.clone();
         crate::OrderView { order: self.id, status: self.status, reference, hold, payments, detail }
+    }
+
+    fn add_rare_fields_to_view(&self, shown: &mut OrderDetail) {
+        let rare = &self.tagged.rare;
+        shown.tagged.reported.clone_from(&rare.reported);
+        shown.tagged.refund_causes.clone_from(&rare.refund_causes);
+        shown.tagged.weights.clone_from(&rare.weights);
+        shown.tagged.uncaptured.clone_from(&rare.uncaptured);
+        shown.tagged.revoked.clone_from(&rare.revoked);
+        shown.tagged.is_withheld = rare.is_withheld && self.awaits_fulfillment();
+        shown.tagged.lacks_payment = !rare.revoked.is_empty() && !self.is_captured();
+        // Only the view hides the time. A stored immediate order keeps it, because that is when its goods were sold.
+        shown.paid_at.take_if(|_| shown.tagged.lacks_payment);
     }
 
     /// The number of payments in `state`.
@@ -202,18 +207,20 @@ impl Order {
 
     /// Whether the shop must pay a refund now. While the order stands, a refund of an uncaptured payment waits for the capture.
     pub fn has_refund_to_pay(&self) -> bool {
-        let is_waiting = || !self.is_cancelled_or_expired() && !self.tagged.rare.uncaptured.is_empty();
-        let has_payable = || {
-            let due = self.refunds().iter().filter(|refund| refund.is_due());
-            let captured = due.filter(|refund| !self.is_uncaptured(&refund.payment));
-            let refunds = captured.map(|refund| Owed::Refund(refund.id.clone()));
-            let payments = self.payments.iter().map(|known| Owed::Payment(known.payment.id.clone()));
-            payments.chain(refunds).any(|owed| self.is_payable(&owed))
-        };
-        self.is_refund_due() && (!is_waiting() || has_payable())
+        if !self.is_refund_due() {
+            return false;
+        }
+        let may_await_capture = !self.is_cancelled_or_expired() && !self.tagged.rare.uncaptured.is_empty();
+        if !may_await_capture {
+            return true;
+        }
+        let due = self.refunds().iter().filter(|refund| refund.is_due());
+        let captured = due.filter(|refund| !self.is_uncaptured(&refund.payment));
+        let refunds = captured.map(|refund| Owed::Refund(refund.id.clone()));
+        let payments = self.payments.iter().map(|known| Owed::Payment(known.payment.id.clone()));
+        payments.chain(refunds).any(|owed| self.is_payable(&owed))
     }
 
-    /// Whether the order was cancelled or has expired.
     pub const fn is_cancelled_or_expired(&self) -> bool {
         matches!(self.status, OrderStatus::Cancelled | OrderStatus::Expired)
     }
@@ -278,9 +285,10 @@ impl Order {
     pub fn is_payment_due(&self, hold: &Hold) -> bool {
         let returned =
             self.returns().iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
+        let handed_over = hold.lines.iter().map(|line| u128::from(line.confirmed));
         matches!(self.status, OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled)
             && !self.is_captured()
-            && hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
+            && handed_over.sum::<u128>() > returned.sum()
     }
 
     /// If the order stays in memory only because its payment is due: the store that it counts against, and the bytes of its hold.
@@ -407,16 +415,12 @@ impl Order {
             .optional(self.ended_at.map(|at| at.0))
             .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
             .hash(DigestKind::Order)
-            .wrapping_add(digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any()));
-        let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
-        let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
-        let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
-        let head =
-            head.wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::OrderExtension, &bytes)));
+            .wrapping_add(digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any()))
+            .wrapping_add(digest::of_optional(DigestKind::OrderDetail, self.id, self.detail.as_ref()))
+            .wrapping_add(digest::of_optional(DigestKind::OrderExtension, self.id, self.extension.as_ref()));
         (0_u64..).zip(&self.payments).fold(head, |sum, (position, OrderPayment { payment, seq })| {
-            let (amount, currency) = payment
-                .amount
-                .map_or((None, 0), |amount| (Some(amount.minor_units()), text(amount.currency().as_str())));
+            let amount = payment.amount.map(|amount| amount.minor_units());
+            let currency = payment.amount.map_or(0, |amount| text(amount.currency().as_str()));
             let mut bytes = DigestInput::new();
             bytes.wide(id).wide(text(payment.id.as_str())).wide(currency).optional(amount);
             sum.wrapping_add(bytes.numbers(&[position, payment.state as u64, *seq]).hash(DigestKind::Payment))

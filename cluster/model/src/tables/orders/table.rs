@@ -25,7 +25,6 @@ pub struct Orders {
     by_reference: BTreeSet<(u64, u64, OrderSlot)>,
     ended: BTreeSet<(ClusterTime, u64, OrderSlot)>,
     pub unpaid: UnpaidOrders,
-    /// See [`Self::ended_bytes`].
     ended_bytes: u64,
     /// By slot, the hash that [`Self::rehash`] last computed, and the sum of them all.
     hashes: Vec<u128>,

@@ -130,6 +130,7 @@ impl TrackedEvent {
     pub fn with_first_booking(mut self, last: Seq) -> Self {
         let others = self.booked.iter().filter(|movement| movement.seq < last);
         self.first_booked = others.map(|movement| (movement.seq, Some(movement.row.item.clone()))).collect();
+        // The entry without an item stands for the whole event. An event that has booked nothing gets none.
         self.first_booked.extend(self.booked.first().map(|_| (last, None)));
         self
     }

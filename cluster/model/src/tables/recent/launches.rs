@@ -105,8 +105,9 @@ impl LaunchTotals {
     }
 
     pub fn owner_count(&self, launch: u64) -> u64 {
-        self.launches.get(&launch).map_or(0, |owners| owners.len() - usize::from(owners.contains_key(&None)))
-            as u64
+        let Some(owners) = self.launches.get(&launch) else { return 0 };
+        // The entry `None` collects the baskets that count against nobody.
+        (owners.len() - usize::from(owners.contains_key(&None))) as u64
     }
 
     /// The number of distinct owners across `launch` and the launches that it has absorbed when items were merged.

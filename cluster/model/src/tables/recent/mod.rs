@@ -268,8 +268,9 @@ fn index_keys_of(event: &TrackedEvent) -> Vec<IndexKey> {
     if let (Some(report), Class::Unannounced) = (&event.report, class_of(event)) {
         keys.extend(report.goods.iter().map(|(item, _)| IndexKey::unannounced(&report.store, item)));
     }
-    let unmoved = event.handed_over.iter().filter(|line| line.sale.is_none() && !line.is_dated);
-    keys.extend(unmoved.map(|line| IndexKey::payment(line.row, line.paid_seq.0)));
+    // These are the hand-overs that `RecentTable::prepaid_after` finds.
+    let sold_at_payment = event.handed_over.iter().filter(|line| line.sale.is_none() && !line.is_dated);
+    keys.extend(sold_at_payment.map(|line| IndexKey::payment(line.row, line.paid_seq.0)));
     keys
 }
 
@@ -316,6 +317,7 @@ impl RecentTable {
         let (_, event) = self.event_with(seq)?;
         let (_, item) = event.first_booked.iter().find(|(first, _)| *first == seq)?;
         let is_named = |movement: &&Original| item.as_ref().is_none_or(|item| *item == movement.row.item);
+        // Sequence numbers only grow, so a later booking starts after the last record of the first one.
         let is_replaced = event.booked.first()?.seq > event.first_booked.last()?.0;
         is_replaced.then(|| event.booked.iter().filter(is_named).cloned().collect())
     }

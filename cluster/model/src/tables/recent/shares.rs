@@ -50,6 +50,7 @@ impl Shares {
 
     /// Applies `change` to one store's share, and keeps the `crowded` and `nearly_full` indexes current.
     fn change(&mut self, class: Class, owner: Owner, change: impl FnOnce(&mut Share)) {
+        // The records that name no store share one owner, which the shorter window of a crowded store does not apply to.
         let is_crowded = |share: &Share| share.weight > class.lasting_limit() && owner != Owner::default();
         let oldest_if_crowded = |share: &Share| share.by_age.first().copied().filter(|_| is_crowded(share));
         let share = self.by_owner.entry(owner).or_default();

@@ -259,7 +259,8 @@ impl<K, V> TableMut<'_, K, V> {
     /// Like `set`, but the record counts against the per-store limit of `owner`, if there is one.
     pub fn set_for(self, owner: Option<Owner>, key: K, value: V) {
         let Some(owner) = owner else { return self.set(key, value) };
-        let (id, at) = ((self.id_of)(key), self.writer.now);
+        let id = (self.id_of)(key);
+        let at = self.writer.now;
         let value = Arc::new(StoredValue::Owned(owner, Box::new((self.pack)(value))));
         self.writer.replace(id, Some(Recent { id, at, value }));
     }

@@ -73,7 +73,6 @@ impl DeadLetter {
         LetterSummary::of(*id, store.as_str(), *direction, reason.as_str(), body.as_bytes())
     }
 
-    /// The bytes that this dead letter counts against the limit on the total size of dead letters.
     pub fn bytes(&self) -> u64 {
         letter_bytes(&self.body)
     }
@@ -108,7 +107,6 @@ pub trait RegistryRecord: Identified + Clone + Serialize {
         0
     }
 
-    /// The record's contribution to the digest.
     fn digest(&self) -> u128;
 }
 
@@ -286,6 +284,7 @@ impl<T: RegistryRecord> RegistryTable<T> {
         status: Option<LetterStatus>,
         after: u64,
     ) -> impl Iterator<Item = &T> {
+        // Only one index is scanned. A store's list has every status, so the status is checked again below.
         let of_all_stores = status.map_or(&self.all, |status| &self.by_status[status as usize]);
         let list = store.map_or(Some(of_all_stores), |store| self.by_store.get(store));
         let after = (Bound::Excluded(after), Bound::Unbounded);
@@ -306,7 +305,6 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.all.len() as u64
     }
 
-    /// Whether any record in the table has the creation number `number`.
     pub fn has_number(&self, number: u64) -> bool {
         self.all.contains_key(&number)
     }

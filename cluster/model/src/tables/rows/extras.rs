@@ -111,9 +111,7 @@ impl RowExtras {
             let old = std::mem::replace(self.extras.get_mut(position), extra);
             self.ranked_rows -= u32::from(old.ranking_buffer > 0);
         } else if extra != RowExtra::default() {
-            while self.positions.len() <= row.index() {
-                self.positions.push(0);
-            }
+            self.positions.grow_to(row.index() + 1);
             *self.positions.get_mut(row) = self.extras.push(extra) + 1;
         }
     }

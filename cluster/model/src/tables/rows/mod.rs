@@ -13,6 +13,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use self::extras::RowExtra;
 use self::supply::SupplyIndex;
 use super::digest::DigestInput;
+use super::row_times::{narrow, widen};
 use super::{DigestKind, RowSlot};
 use crate::collections::index::{Index, IndexBuilder};
 use crate::collections::interner::Interner;
@@ -81,8 +82,8 @@ impl Row {
     }
 
     pub fn set_policy(&mut self, policy: Policy) {
-        (self.safety_stock, self.backorder_limit) =
-            (U56::of(policy.safety_stock), U56::of(policy.backorder_limit));
+        self.safety_stock = U56::of(policy.safety_stock);
+        self.backorder_limit = U56::of(policy.backorder_limit);
     }
 
     pub fn on_hand(&self) -> i64 {
@@ -156,7 +157,6 @@ impl Row {
         i128::from(self.transferred_out) - i128::from(self.transferred_in)
     }
 
-    /// The row's contribution to the digest.
     pub fn digest(&self, names: RowNames) -> u128 {
         let numbers = [
             self.available.cast_unsigned(),
@@ -185,27 +185,16 @@ pub struct Number([u8; 6]);
 
 impl Number {
     pub fn get(self) -> u64 {
-        let mut bytes = [0; 8];
-        bytes[2..].copy_from_slice(&self.0);
-        u64::from_be_bytes(bytes)
+        widen(self.0)
     }
 
-    /// The next creation number.
-    ///
-    /// # Panics
-    /// After 2^48 rows, which takes nine years at a million new rows per second.
+    /// The next creation number. It panics after 2^48 rows, which takes nine years at a million new rows per second.
     pub fn next(self) -> Self {
-        let [0, 0, bytes @ ..] = (self.get() + 1).to_be_bytes() else {
-            panic!("fewer than 2^48 rows are made")
-        };
-        Self(bytes)
+        Self(narrow(self.get() + 1).expect("fewer than 2^48 rows are made"))
     }
 }
 
-/// Converts a total to a signed integer.
-///
-/// # Panics
-/// If it does not fit. That cannot happen, because totals are limited to 53 bits.
+/// Converts a total to a signed integer. It always fits, because totals are limited to 53 bits.
 pub fn signed(total: u64) -> i64 {
     i64::try_from(total).expect("totals fit 53 bits")
 }
@@ -288,7 +277,8 @@ impl Rows {
 
     /// Restores the previous value of a row, to roll back a transaction.
     pub fn put_back(&mut self, ix: RowSlot, old: Row) {
-        let (is_removed, was_removed) = (self.rows.get(ix).removed, old.removed);
+        let is_removed = self.rows.get(ix).removed;
+        let was_removed = old.removed;
         if was_removed && !is_removed {
             self.remove(ix);
         }
@@ -322,7 +312,8 @@ impl Rows {
         let row = self.rows.get_mut(ix);
         row.removed = true;
         self.supply.update(row);
-        let (store, item, number) = (row.store, row.item, row.number);
+        let Row { store, item, number, .. } = *row;
+        // The store's list of live rows is about to differ from its roster, so the roster needs a copy of its own.
         self.rosters.entry(store).or_insert_with(|| list_of(&mut self.by_store, store).clone());
         let rows = &self.rows;
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
@@ -335,7 +326,7 @@ impl Rows {
 
     fn add_to_indexes(&mut self, ix: RowSlot) {
         let row = self.rows.get(ix);
-        let (store, item, number) = (row.store, row.item, row.number);
+        let Row { store, item, number, .. } = *row;
         self.next_number = self.next_number.max(number.next());
         self.supply.update(row);
         let rows = &self.rows;
@@ -438,6 +429,7 @@ impl RowsBuilder {
         let rows = self.rows;
         let key = |ix: RowSlot| (rows.get(ix).store, rows.get(ix).item);
         let index = self.index.finish(|one, other| key(one) == key(other))?;
+        // A store needs its own roster if it has a removed or recreated row. Otherwise its list of live rows serves as one.
         let mut rosters = self.removed;
         for (store, list) in (0..).zip(&self.by_store) {
             if list.is_unsorted || rosters.contains_key(&store) {

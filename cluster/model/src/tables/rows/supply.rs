@@ -6,6 +6,7 @@
 use smallvec::SmallVec;
 
 use super::list_of;
+use crate::collections::slot_set::set_bits;
 use crate::tables::Row;
 
 /// A set of interned store numbers.
@@ -43,10 +44,9 @@ impl StoreSet {
     }
 
     pub fn iter(&self) -> impl Iterator<Item = u32> {
-        self.words.iter().flat_map(|&(position, word)| {
-            let rests = std::iter::successors(Some(word), |rest| Some(rest & rest.checked_sub(1)?));
-            rests.take_while(|&rest| rest != 0).map(move |rest| position * u64::BITS + rest.trailing_zeros())
-        })
+        self.words
+            .iter()
+            .flat_map(|&(position, word)| set_bits(word).map(move |bit| position * u64::BITS + bit))
     }
 }
 
