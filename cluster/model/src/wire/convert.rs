@@ -124,15 +124,13 @@ impl Command {
         conversion: Conversion,
         run: impl FnOnce(&dyn Handler<'a>) -> R,
     ) -> R {
-        let (options, sent_hash) = (self.options(), conversion.sent_hash);
+        let options = self.options();
+        let sent_hash = conversion.sent_hash;
         let tagged = &options.tagged;
         let conditions = options.conditions();
-        let basket = |fixed, sourced| Basket {
-            fixed: Part::of(fixed),
-            sourced,
-            terms: options.terms(None),
-            sent_hash,
-        };
+        // `fixed` lines name their store, and `sourced` lines may name a group of stores. A wire form has only one of the two.
+        let basket =
+            |fixed, sourced| Basket { fixed: Part::of(fixed), sourced, terms: options.terms(), sent_hash };
         let new_hold = |hold, ttl_ms, allow_partial, owner: &'a Option<Owner>| HoldRequest {
             hold,
             ttl_ms,
@@ -213,7 +211,7 @@ impl Command {
             }
             Self::Extend { hold, ttl_ms } => run(&ExtendHold { hold, ttl_ms }),
             Self::ReplaceHoldLines { hold, ref lines } => {
-                run(&ReplaceHoldLines { hold, lines, terms: options.terms(None) })
+                run(&ReplaceHoldLines { hold, lines, terms: options.terms() })
             }
             Self::Block { hold, ref lines, ref reason, ref reference } => {
                 run(&Block { hold, lines, reason, reference: reference.as_ref(), sent_hash })
@@ -349,7 +347,8 @@ impl OrderAction {
     ) -> R {
         let tagged = &options.tagged;
         let conditions = options.conditions();
-        let terms = options.terms(Some((order, false)));
+        // Only a new order needs to say whether it is immediate, and `place` does that below.
+        let terms = Terms { order: Some((order, false)), ..options.terms() };
         let checks = GoodsChecks {
             refuses_short: options.refuses_short(IfShort::Refuse),
             expected: &tagged.expected_lines,
@@ -358,7 +357,8 @@ impl OrderAction {
         let place =
             |hold: HoldRequest<'a>, mut basket: Basket<'a>, fulfillment, reference: &'a Option<Reference>| {
                 let reference = reference.as_ref();
-                basket.terms.order = Some((order, fulfillment != Some(FulfillmentMode::Deferred)));
+                let is_immediate = fulfillment != Some(FulfillmentMode::Deferred);
+                basket.terms.order = Some((order, is_immediate));
                 basket.terms.reference = reference;
                 let hold = HoldRequest { expiry: options.expiry(hold.ttl_ms, rules), ..hold };
                 PlaceOrder { id: order, hold, basket, is_cart: false, fulfillment, checks, reference }
@@ -388,10 +388,9 @@ impl OrderAction {
                     Goods::Cart(hold) => (hold, &[][..], true),
                 };
                 let hold = HoldRequest::for_order(order, hold, checkout.ttl_ms, checkout.owner.as_ref());
-                let mut command =
+                let placed =
                     place(hold, basket(None, lines), Some(checkout.fulfillment), &checkout.reference);
-                command.is_cart = is_cart;
-                run(&command)
+                run(&PlaceOrder { is_cart, ..placed })
             }
             Self::ReplaceLines { hold, ref lines } => {
                 run(&ReplaceOrderLines { order, hold, basket: basket(Some(lines), &[]), conditions })
@@ -506,14 +505,14 @@ impl CommandOptions {
     }
 
     #[inline]
-    pub(super) fn terms(&self, order: Option<(OrderId, bool)>) -> Terms<'_> {
+    pub(super) fn terms(&self) -> Terms<'_> {
         Terms {
             accept_until: self.accept_until,
             forced: &self.forced,
             metadata: &self.metadata,
             live_only: self.live_only,
             rerouting: self.rerouting.as_ref(),
-            order,
+            order: None,
             is_fact: self.occurred_at.is_some(),
             reference: None,
         }
@@ -523,15 +522,17 @@ impl CommandOptions {
         Taking { timing: self.timing(), force: self.force }
     }
 
-    /// Goods that have left, or that the caller has in hand, are never short.
+    /// Whether a line that lacks stock refuses the command. Goods that have left, or that the caller has in hand, are never short.
     fn refuses_short(&self, default: IfShort) -> bool {
         self.tagged.if_short.unwrap_or(default) == IfShort::Refuse
             && self.occurred_at.is_none()
             && !self.force
     }
 
+    /// Whether a new hold's deadline is the caller's choice, is waived, or comes from a default.
     const fn expiry(&self, ttl_ms: Option<u64>, rules: Rules) -> Expiry {
-        if !rules.default_deadlines || (ttl_ms.is_some() && !self.tagged.is_default_ttl) {
+        let is_chosen_by_caller = ttl_ms.is_some() && !self.tagged.is_default_ttl;
+        if !rules.default_deadlines || is_chosen_by_caller {
             Expiry::Stated
         } else if self.tagged.no_deadline {
             Expiry::Never

@@ -5,8 +5,8 @@ use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Serialize};
 
-use super::qualified::Scope;
-use crate::codec::{AtMost, BorrowDecode, Encode};
+use super::qualified::{Qualified, Scope};
+use crate::codec::{AtMost, BorrowDecode, Encode, encode};
 use crate::types::values::id_rules::MAX_ASCII_ID_BYTES;
 use crate::{
     Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, OrderAction, Record, Reply, Seq,
@@ -72,7 +72,7 @@ impl Request {
     pub fn memory_bytes(&self) -> usize {
         let lines =
             self.command.properties().lines.unwrap_or_default().len() + self.command.sourced_lines().len();
-        let more = match self.command.plain() {
+        let content = match self.command.plain() {
             Command::DeadLetter { action: LetterAction::Keep { body, .. }, .. } => body.as_bytes().len(),
             Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. }
             | Command::SetGroup { stores, .. } => stores.len() * LINE_BYTES,
@@ -81,44 +81,43 @@ impl Request {
                 ..
             } => SUBSCRIPTION_BYTES,
             Command::StoreEvent(event) => event.items().count() * LINE_BYTES,
-            Command::Action(action) => crate::codec::encode(action).len(),
+            Command::Action(action) => encode(action).len(),
             Command::PutCatalogItem(entry) => (1 + entry.codes.len() + entry.components.len()) * LINE_BYTES,
             Command::Order { action: OrderAction::Pick { cleared, .. }, .. } => {
                 (lines + cleared.len()) * LINE_BYTES
             }
+            Command::Stocktake { action, .. } => lines * LINE_BYTES + action.records() * 2 * LINE_BYTES,
             _ => lines * LINE_BYTES,
         };
+        let options =
+            if let Command::Qualified(qualified) = &self.command { options_bytes(qualified) } else { 0 };
         // The bounds above allow for 64 bytes per id.
-        let mut extra = 0;
-        if let Command::Qualified(qualified) = &self.command {
-            let stores = if let Some(Scope::Stores(stores)) = &qualified.scope { stores.len() } else { 0 };
-            let options = &qualified.options;
-            let listed = stores + options.forced.len() + options.if_picked.len() + options.charged_back.len();
-            extra += OPTIONS_BYTES + listed * LINE_BYTES + options.metadata.bytes();
-            extra += options.tagged.staff.as_ref().map_or(0, |name| name.as_str().len());
-            extra +=
-                options.tagged.letter_cause.as_ref().map_or(0, |cause| crate::codec::encode(cause).len());
-            extra +=
-                options.tagged.agent_report.as_ref().map_or(0, |report| {
-                    crate::codec::encode(report).len() + report.largest.len() * LINE_BYTES
-                });
-            extra += options.tagged.closed_notices.len() * LINE_BYTES;
-            extra +=
-                options.tagged.item_details.as_ref().map_or(0, |details| crate::codec::encode(details).len());
-            extra += options.tagged.item_patch.as_ref().map_or(0, |patch| {
-                let listed = patch.added_codes.len()
-                    + patch.removed_codes.len()
-                    + patch.unquantified_codes.len()
-                    + patch.removed_attributes.len();
-                crate::codec::encode(patch).len() + listed * LINE_BYTES
-            });
-        }
-        self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
-        if let Command::Stocktake { action, .. } = self.command.plain() {
-            extra += action.records() * 2 * LINE_BYTES;
-        }
-        REQUEST_BYTES + more + extra + self.command.originals().len() * 4 * LINE_BYTES
+        let mut long_ids = 0;
+        self.command.for_each_id(|id| long_ids += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
+        REQUEST_BYTES + content + options + long_ids + self.command.originals().len() * 4 * LINE_BYTES
     }
+}
+
+/// An upper bound on the memory of a command's options and guards, in bytes. Each element of a list counts as one line.
+fn options_bytes(Qualified { options, scope, .. }: &Qualified) -> usize {
+    let tagged = &options.tagged;
+    let stores = if let Some(Scope::Stores(stores)) = scope { stores.len() } else { 0 };
+    let mut listed = stores + options.forced.len() + options.if_picked.len() + options.charged_back.len();
+    listed += tagged.closed_notices.len();
+    let mut bytes = OPTIONS_BYTES + options.metadata.bytes();
+    bytes += tagged.staff.as_ref().map_or(0, |name| name.as_str().len());
+    bytes += tagged.letter_cause.as_ref().map_or(0, |cause| encode(cause).len());
+    bytes += tagged.item_details.as_ref().map_or(0, |details| encode(details).len());
+    if let Some(report) = &tagged.agent_report {
+        bytes += encode(report).len();
+        listed += report.largest.len();
+    }
+    if let Some(patch) = &tagged.item_patch {
+        bytes += encode(patch).len();
+        listed += patch.added_codes.len() + patch.removed_codes.len();
+        listed += patch.unquantified_codes.len() + patch.removed_attributes.len();
+    }
+    bytes + listed * LINE_BYTES
 }
 
 /// The result of applying an entry.

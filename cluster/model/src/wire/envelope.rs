@@ -77,7 +77,7 @@ impl Request {
             Command::Fact(_) | Command::ReactivateSku { .. } if current < TIMED_FACTS_VERSION => {
                 Err(Refusal::ModelVersion { current, supported: TIMED_FACTS_VERSION })
             }
-            // Nothing else could tell a retry from a request for as many units again.
+            // These take a part of the units and have no id, so only a key can tell a retry from a request for as many units again.
             Command::ReceiveTransfer { qty: Some(_), .. }
             | Command::Order {
                 action: OrderAction::CancelLines { refund: None, lines: Some(_), .. }, ..

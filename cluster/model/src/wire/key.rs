@@ -1,4 +1,6 @@
 //! Idempotency keys, hashed to a fixed size. The node attaches one to a request, and `apply` looks it up in the dedup table.
+//!
+//! The table of store events deduplicates by id too, and also holds *markers*: ids that are derived here and record one fact each.
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

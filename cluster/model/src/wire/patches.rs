@@ -3,8 +3,8 @@
 use crate::{CatalogRefusal, Command, Inventory};
 
 impl Inventory {
-    /// If `command` is a patch, the put that has the same result on the entry as it is now and is refused on any other, or the patch's
-    /// refusal. Model version 10 accepts that put, but no patch.
+    /// Converts a patch, which changes some fields of an entry, into a put of the whole entry, which model version 10 accepts. The put is
+    /// conditional on the entry's current version, so it cannot undo a concurrent change. `None` if `command` is not a patch.
     #[must_use]
     pub fn patch_as_put(&self, command: &Command) -> Option<Result<Command, CatalogRefusal>> {
         let Command::PutCatalogItem(stated) = command.plain() else { return None };

@@ -3,19 +3,18 @@
 use crate::{Command, OrderAction, Properties, Role, RoleName, Roles, Source, Target};
 
 impl Command {
-    /// Checks that `roles` allow the command.
-    ///
-    /// # Errors
-    /// Returns a role that is missing.
+    /// Checks that `roles` allow the command, or returns a role that is missing.
     pub fn check_roles(&self, roles: Roles) -> Result<(), Role> {
         let Properties { role, other_role, for_till, for_floor, .. } = self.properties();
         let is_import = || self.options().tagged.run.is_some() || self.options().tagged.book_entry;
+        // The till and floor roles stand in for the read and stock roles, but only on the commands meant for them, and never in an import.
         let has_limited_role =
             || (for_till && roles.contains(RoleName::Till)) || (for_floor && roles.contains(RoleName::Floor));
         let allow = |role| {
             roles.allow(role)
                 || (matches!(role, Role::Read | Role::Stock) && has_limited_role() && !is_import())
         };
+        // Forced lines reserve beyond what is sellable, so they need the stock role as well.
         let is_forced = matches!(self, Self::Qualified(qualified) if !qualified.options.forced.is_empty());
         if is_forced && !allow(Role::Stock) {
             return Err(Role::Stock);

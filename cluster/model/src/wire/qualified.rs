@@ -1,7 +1,8 @@
 //! Options and guards: what model version 7 adds to commands whose encoding earlier releases fixed.
 //!
 //! A caller sends *options*, so they are part of the request's fingerprint. The leader adds *guards* after it has taken the
-//! fingerprint. They repeat in `apply` the checks that the node made against a state that may have changed since.
+//! fingerprint. They repeat in `apply` the checks that the node made against a state that may have changed since. A *qualified*
+//! command is wrapped in [`Qualified`] with both, and its *plain* form is the command inside.
 
 use std::sync::{Arc, LazyLock};
 
@@ -184,6 +185,13 @@ pub struct Qualified {
 /// options follow it there.
 type Encoded = (LetterBody, CommandOptions, Option<Scope>, Option<RowKey>);
 
+impl Qualified {
+    /// Wraps a plain command, without options or guards.
+    fn of(command: Command) -> Self {
+        Self { command, options: CommandOptions::default(), scope: None, only_row: None, is_tagged: false }
+    }
+}
+
 impl Serialize for Qualified {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let command = LetterBody::new(match self.options.tagged.if_any() {
@@ -198,10 +206,11 @@ impl<'de> Deserialize<'de> for Qualified {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (bytes, options, scope, only_row) = Encoded::deserialize(deserializer)?;
         let invalid = || D::Error::custom("this command takes no options");
-        // The decoder also accepts a tag in a longer form than the one byte that it needs.
+        // Refuses a nested wrapper before decoding it. A byte above 250 starts a longer encoding, which could spell the same tag.
         if bytes.as_bytes().get(1).is_none_or(|&tag| tag == QUALIFIED_TAG || tag > 250) {
             return Err(invalid());
         }
+        // Bytes that remain after the command are its tagged options, so the pair is decoded instead.
         let (command, tagged) = match codec::decode_fast(bytes.as_bytes()) {
             Err(CodecError::Trailing(_)) => codec::decode_fast(bytes.as_bytes()),
             command => command.map(|command: Command| (command, TaggedOptions::default())),
@@ -219,22 +228,16 @@ impl<'de> Deserialize<'de> for Qualified {
 }
 
 impl Command {
-    /// Adds options to a command on a hold, an order or a transfer, or to an adjustment or a policy. Other commands stay as they are. So does
-    /// any command if no option is set, so that it keeps its fingerprint and needs no newer model version.
+    /// Adds options to a command on a hold, an order or a transfer, or to an adjustment or a policy. Some other commands keep only the
+    /// tagged ones. A command without options stays unwrapped, so that it keeps its fingerprint and needs no newer model version.
     #[must_use]
     pub fn with_options(mut self, options: CommandOptions) -> Self {
         let is_tagged = options.tagged.if_any().is_some();
-        if self.plain().takes_tagged_options() {
+        if self.plain().takes_only_tagged_options() {
             let command = std::mem::replace(self.plain_mut(), Self::Tick);
             let options = CommandOptions { tagged: options.tagged, ..CommandOptions::default() };
             return if is_tagged && command.is_qualified_by(&options.tagged) {
-                Self::Qualified(Box::new(Qualified {
-                    command,
-                    options,
-                    scope: None,
-                    only_row: None,
-                    is_tagged,
-                }))
+                Self::Qualified(Box::new(Qualified { options, is_tagged, ..Qualified::of(command) }))
             } else {
                 command
             };
@@ -265,7 +268,9 @@ impl Command {
     /// cluster has been upgraded, must not book twice.
     pub(crate) fn without_labels(&self) -> Option<Self> {
         let Self::Qualified(qualified) = self else { return None };
-        let command = qualified.is_tagged.then(|| qualified.command.clone())?;
+        if !qualified.is_tagged {
+            return None;
+        }
         let mut options = qualified.options.clone();
         options.tagged = TaggedOptions {
             run: None,
@@ -278,7 +283,7 @@ impl Command {
             row_receipt: false,
             ..options.tagged
         };
-        Some(command.with_options(options))
+        Some(qualified.command.clone().with_options(options))
     }
 
     /// The command's options.
@@ -319,39 +324,35 @@ impl Command {
         }
     }
 
+    /// The command's wrapper, which is added if it is missing. `None` if the command has none and cannot have one.
     fn qualify(&mut self) -> Option<&mut Qualified> {
         if !matches!(self, Self::Qualified(_)) && self.can_be_qualified() {
-            let (command, options) = (std::mem::replace(self, Self::Tick), CommandOptions::default());
-            *self = Self::Qualified(Box::new(Qualified {
-                command,
-                options,
-                scope: None,
-                only_row: None,
-                is_tagged: false,
-            }));
+            *self = Self::Qualified(Box::new(Qualified::of(std::mem::replace(self, Self::Tick))));
         }
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
     }
 
-    /// An older node cannot decode these commands with options, so each has them only together with the later option that concerns it.
+    /// Whether `tagged` justifies wrapping this command. An older node cannot decode the listed commands in a wrapper, so each gets one
+    /// only if the later option that concerns it is set.
     const fn is_qualified_by(&self, tagged: &TaggedOptions) -> bool {
         match self {
-            Self::DeadLetter { .. } => self.takes_tagged_options() && tagged.letter_cause.is_some(),
-            Self::Subscription { .. } => self.takes_tagged_options() && tagged.order_events,
+            Self::DeadLetter { .. } => self.takes_only_tagged_options() && tagged.letter_cause.is_some(),
+            Self::Subscription { .. } => self.takes_only_tagged_options() && tagged.order_events,
             Self::Configure { .. } => {
                 tagged.require_known_stores.is_some() || tagged.receipt_notices.is_some()
             }
             Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
-            Self::Stocktake { .. } => self.takes_tagged_options() && tagged.blind,
+            Self::Stocktake { .. } => self.takes_only_tagged_options() && tagged.blind,
             Self::Action(action) if !matches!(**action, Action::Merge(_) | Action::SetStopSale { .. }) => {
-                self.takes_tagged_options() && tagged.if_record_version.is_some()
+                self.takes_only_tagged_options() && tagged.if_record_version.is_some()
             }
             Self::DeleteGroup { .. } => tagged.if_record_version.is_some(),
-            _ => self.takes_tagged_options(),
+            _ => self.takes_only_tagged_options(),
         }
     }
 
-    const fn takes_tagged_options(&self) -> bool {
+    /// Whether the command accepts tagged options but no others. [`Self::with_options`] drops the rest.
+    const fn takes_only_tagged_options(&self) -> bool {
         if let Self::Action(action) = self {
             return matches!(
                 **action,
@@ -386,7 +387,7 @@ impl Command {
         )
     }
 
-    /// Facts carry their own time, and their store is fixed.
+    /// Whether the command accepts all options and guards. A fact needs none, because it carries its own time and its store is fixed.
     fn can_be_qualified(&self) -> bool {
         match self.properties().target {
             Target::NewHold(_)

@@ -65,20 +65,15 @@ impl Command {
                 heartbeat.backlog = heartbeat.backlog.min(MAX_TOTAL);
                 heartbeat.silent_after_ms = heartbeat.silent_after_ms.min(MAX_TOTAL);
             }
-            Self::Action(action) => {
-                if let Action::AmendDelivery { expected_at: Some(Some(time)), .. }
-                | Action::SetLaunch { starts_at: Some(time), .. } = &mut **action
-                {
-                    *time = time.readable();
+            Self::Action(action) => match &mut **action {
+                Action::AmendDelivery { expected_at: Some(Some(time)), .. }
+                | Action::SetLaunch { starts_at: Some(time), .. } => *time = time.readable(),
+                Action::PutStore { change, .. } => {
+                    let pause = [&mut change.paused_from, &mut change.paused_until];
+                    pause.into_iter().flatten().flatten().for_each(|time| *time = time.readable());
                 }
-                if let Action::PutStore { change, .. } = &mut **action {
-                    for time in
-                        [&mut change.paused_from, &mut change.paused_until].into_iter().flatten().flatten()
-                    {
-                        *time = time.readable();
-                    }
-                }
-            }
+                _ => {}
+            },
             _ => {}
         }
         self

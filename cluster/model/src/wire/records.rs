@@ -28,10 +28,7 @@ impl Command {
     #[must_use]
     pub fn cart(&self) -> Option<HoldId> {
         let Self::Order { action: OrderAction::Checkout(checkout), .. } = self.plain() else { return None };
-        match checkout.goods {
-            Goods::Cart(hold) => Some(hold),
-            Goods::Lines { .. } => None,
-        }
+        if let Goods::Cart(hold) = checkout.goods { Some(hold) } else { None }
     }
 
     /// Replaces each nil ID of a resource that this command creates with one from `new_id`.
@@ -168,19 +165,15 @@ impl Command {
 
     /// The hold that this command names.
     pub(crate) fn hold(&self) -> Option<HoldId> {
-        if let Target::NewHold(hold) | Target::Hold(hold) = self.properties().target {
-            Some(hold)
-        } else {
-            None
-        }
+        let (Target::NewHold(hold) | Target::Hold(hold)) = self.properties().target else { return None };
+        Some(hold)
     }
 
     /// The transfer that this command names.
     pub(crate) fn transfer(&self) -> Option<TransferId> {
-        if let Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) = self.properties().target {
-            Some(transfer)
-        } else {
-            None
+        match self.properties().target {
+            Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) => Some(transfer),
+            _ => None,
         }
     }
 

@@ -216,8 +216,8 @@ fn leave_frozen_form(reply: &mut Reply) {
 /// Encodes replies with their details, for a client that reads them with [`decode_replies`].
 #[must_use]
 pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
-    let (details, tagged) =
-        (by_position(replies, OutcomeDetail::of), by_position(replies, TaggedOutcome::of));
+    let details = by_position(replies, OutcomeDetail::of);
+    let tagged = by_position(replies, TaggedOutcome::of);
     let replies = &*in_frozen_form(replies);
     if !tagged.is_empty() {
         codec::encode_fast(&(replies, details, tagged))
@@ -234,9 +234,6 @@ fn by_position<T>(replies: &[Reply], part: impl Fn(&Reply) -> Option<T>) -> Vec<
 }
 
 /// Decodes at most `MAX` replies, with or without details.
-///
-/// # Errors
-/// If the bytes are not such a list.
 pub fn decode_replies<const MAX: usize>(bytes: &[u8]) -> Result<Vec<Reply>, CodecError> {
     codec::decode_fast(bytes).map(|DetailedReplies::<MAX>(replies)| replies)
 }
