@@ -263,6 +263,7 @@ impl Movement {
     #[must_use]
     pub fn sellable(&self, version_10_after: Option<Seq>) -> Option<i64> {
         let recorded = self.tagged().and_then(|tagged| tagged.sellable);
+        // A movement records the sellable quantity only if it differs from the available one.
         (self.seq > version_10_after?).then(|| recorded.unwrap_or(self.available))
     }
 

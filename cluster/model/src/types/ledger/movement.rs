@@ -332,6 +332,7 @@ impl Movement {
         if let Some(tagged) = self.tagged() {
             return tagged.reason_code == Some(ReasonCode::AlreadyCounted);
         }
+        // Before model version 8 there are no reason codes, and only the text of the reason tells.
         (self.kind, &self.cause) == (MovementKind::Counted, &Cause::Row)
             && self.reason.as_ref().is_some_and(|reason| reason.as_str() == ALREADY_COUNTED)
     }

@@ -171,10 +171,7 @@ impl Record {
     /// The store of a movement. `None` for an order event, because an order can span several stores.
     #[must_use]
     pub const fn store(&self) -> Option<&StoreId> {
-        match self {
-            Self::Movement(movement) => Some(&movement.store),
-            Self::Order(_) => None,
-        }
+        if let Self::Movement(movement) = self { Some(&movement.store) } else { None }
     }
 
     /// The stores whose rows or open work the record can change: a movement's store and the destination of its transfer, or the
@@ -219,27 +216,18 @@ impl Record {
     /// The item of a movement. `None` for an order event.
     #[must_use]
     pub const fn item(&self) -> Option<&ItemId> {
-        match self {
-            Self::Movement(movement) => Some(&movement.item),
-            Self::Order(_) => None,
-        }
+        if let Self::Movement(movement) = self { Some(&movement.item) } else { None }
     }
 
     /// The movement, or `None` for an order event.
     #[must_use]
     pub const fn movement(&self) -> Option<&Movement> {
-        match self {
-            Self::Movement(movement) => Some(movement),
-            Self::Order(_) => None,
-        }
+        if let Self::Movement(movement) = self { Some(movement) } else { None }
     }
 
     /// Converts the record into its movement, or `None` for an order event.
     #[must_use]
     pub fn into_movement(self) -> Option<Movement> {
-        match self {
-            Self::Movement(movement) => Some(movement),
-            Self::Order(_) => None,
-        }
+        if let Self::Movement(movement) = self { Some(movement) } else { None }
     }
 }

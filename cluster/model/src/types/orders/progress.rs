@@ -125,6 +125,12 @@ pub struct Backorder {
     pub expected_at: Option<UtcMillis>,
 }
 
+/// Removes the lines of other stores than `stores`, and returns whether any line is left.
+pub(crate) fn keep_lines_in(stores: &[StoreId], lines: &mut Vec<Line>) -> bool {
+    lines.retain(|line| stores.contains(&line.store));
+    !lines.is_empty()
+}
+
 impl OrderProgress {
     /// The number of lines in the edits, cancellations and picks.
     pub(crate) fn recorded_lines(&self) -> usize {
@@ -139,13 +145,12 @@ impl OrderProgress {
 
     /// Removes the lines, picks and readiness of stores outside `stores`, for a caller that may see only those.
     pub(crate) fn restrict_to(&mut self, stores: &[StoreId]) {
-        let has_own_lines = |lines: &mut Vec<Line>| {
-            lines.retain(|line| stores.contains(&line.store));
-            !lines.is_empty()
-        };
-        self.edits.retain_mut(|edit| has_own_lines(&mut edit.added) | has_own_lines(&mut edit.removed));
-        self.cancellations.retain_mut(|part| has_own_lines(&mut part.lines));
-        has_own_lines(&mut self.picks);
+        // `|` does not short-circuit, so both lists are filtered.
+        self.edits.retain_mut(|edit| {
+            keep_lines_in(stores, &mut edit.added) | keep_lines_in(stores, &mut edit.removed)
+        });
+        self.cancellations.retain_mut(|part| keep_lines_in(stores, &mut part.lines));
+        keep_lines_in(stores, &mut self.picks);
         self.ready.retain(|(store, _)| stores.contains(store));
     }
 }

@@ -46,12 +46,8 @@ impl SourcedLine {
     /// The line as a [`Line`], or `None` if it names a group.
     #[must_use]
     pub fn fixed(&self) -> Option<Line> {
-        match &self.source {
-            Source::Store(store) => {
-                Some(Line { store: store.clone(), item: self.item.clone(), qty: self.qty })
-            }
-            Source::Group { .. } => None,
-        }
+        let Source::Store(store) = &self.source else { return None };
+        Some(Line { store: store.clone(), item: self.item.clone(), qty: self.qty })
     }
 }
 

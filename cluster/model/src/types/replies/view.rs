@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode, without_detail};
+use crate::types::orders::progress::keep_lines_in;
 use crate::{
     Amount, ClusterTime, FulfillmentMode, HoldDetail, HoldId, ItemId, Line, OrderDetail, OrderId,
     OrderStatus, Owed, Owner, Payment, PaymentId, PaymentState, Policy, Reference, Refund, RowDetail, Seq,
@@ -208,11 +209,13 @@ impl OrderView {
         let Some(detail) = &self.detail else { return false };
         let returned =
             detail.returns.iter().flat_map(|part| &part.lines).map(|line| u128::from(line.qty.get()));
+        let handed_over = self.hold.lines.iter().map(|line| u128::from(line.confirmed));
+        // Goods can be out without a payment only if the order was committed, or if its payment was revoked.
         let is_committed = detail.progress.as_ref().is_some_and(|progress| progress.committed_at.is_some());
         matches!(self.status, OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled)
             && detail.paid_at.is_none()
             && (is_committed || detail.tagged.lacks_payment)
-            && self.hold.lines.iter().map(|line| u128::from(line.confirmed)).sum::<u128>() > returned.sum()
+            && handed_over.sum::<u128>() > returned.sum()
     }
 
     /// The idempotency key of a refund at the payment provider, or `None` if that is the refund's or payment's id.
@@ -250,19 +253,15 @@ impl OrderView {
         detail.backorders.retain(|waiting| stores.contains(&waiting.row.store));
         detail.progress.take_if(|_| self.hold.lines.is_empty());
         detail.progress.iter_mut().for_each(|progress| progress.restrict_to(stores));
-        let has_own_lines = |lines: &mut Vec<Line>| {
-            lines.retain(|line| stores.contains(&line.store));
-            !lines.is_empty()
-        };
         // A fulfillment whose units another reporter has booked has no lines, and belongs to the whole order. A reversed one has no
         // content hash.
         let parts = &mut detail.fulfillments;
-        parts.retain_mut(|part| has_own_lines(&mut part.lines) || (!is_shared && part.content != 0));
+        parts.retain_mut(|part| keep_lines_in(stores, &mut part.lines) || (!is_shared && part.content != 0));
         detail.tagged.weights.retain(|(_, line)| stores.contains(&line.store));
         detail.tagged.stopped.retain(|units| stores.contains(&units.row.store));
         detail.tagged.reported.retain(|total| stores.contains(&total.row.store));
         detail.returns.retain_mut(|back| {
-            back.to.as_ref().is_some_and(|to| stores.contains(to)) || has_own_lines(&mut back.lines)
+            back.to.as_ref().is_some_and(|to| stores.contains(to)) || keep_lines_in(stores, &mut back.lines)
         });
     }
 
@@ -290,10 +289,11 @@ impl OrderView {
             // An amount could be guessed from the hash of its request.
             progress.edits.iter_mut().for_each(|edit| (edit.refund, edit.content) = (None, 0));
         }
+        // Hides the payment and the amount of a refund, and returns whether it has lines of `stores` and so stays visible.
         let redact = |lines: &mut Vec<Line>, payment: &mut PaymentId, amount: &mut Option<Amount>| {
-            lines.retain(|line| stores.contains(&line.store));
-            (*payment, *amount) = (PaymentId::new(HIDDEN_PAYMENT).expect("it is a valid id"), None);
-            !lines.is_empty()
+            *payment = PaymentId::new(HIDDEN_PAYMENT).expect("it is a valid id");
+            *amount = None;
+            keep_lines_in(stores, lines)
         };
         let mut tagged = std::mem::take(&mut detail.tagged);
         detail.refund_keys.clear();
@@ -305,7 +305,7 @@ impl OrderView {
             matches!(refund.of, Owed::Refund(_))
                 && redact(&mut refund.lines, &mut refund.payment, &mut refund.amount)
         });
-        let has_bought = |payment: &Payment| {
+        let is_authorized_final_payment = |payment: &Payment| {
             payment.state == PaymentState::Accepted
                 && tagged.uncaptured.contains(&payment.id)
                 && !deposits.contains(&payment.id)
@@ -317,7 +317,8 @@ impl OrderView {
             tagged.replaced_refunds.iter().filter(|(id, _)| is_listed(id)).map(|(id, _)| (id.clone(), None));
         // The fields that stay are listed, so that a new one is hidden unless it is added here.
         detail.tagged = TaggedOrder {
-            hides_authorization: tagged.hides_authorization || payments.iter().any(has_bought),
+            hides_authorization: tagged.hides_authorization
+                || payments.iter().any(is_authorized_final_payment),
             is_withheld: tagged.is_withheld || (awaits_payment && !tagged.revoked.is_empty()),
             version: tagged.version,
             replaced_refunds: replaced.collect(),

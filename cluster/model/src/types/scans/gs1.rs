@@ -18,9 +18,11 @@ pub(super) fn read(text: &str) -> Option<Reading> {
         Some(gtin) => (gtin, None),
         // A pallet or a carton names the goods that it contains, and their number.
         None => {
-            (value("02").filter(|gtin| text.starts_with('(') || has_check_digit(gtin))?, Some(count("37")?))
+            let contained = value("02").filter(|gtin| text.starts_with('(') || has_check_digit(gtin))?;
+            (contained, Some(count("37")?))
         }
     };
+    // The first digit is the number of decimals, so the field `3103000350` is 0.350 kg.
     let measure = MEASURES.into_iter().find_map(|(id, unit)| {
         let (decimals, qty) = value(id).filter(|digits| digits.len() == 7)?.split_at(1);
         Some((qty.parse().ok()?, Unit::new(unit, decimals.parse().ok()?).ok()?))

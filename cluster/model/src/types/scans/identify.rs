@@ -81,9 +81,7 @@ impl From<ItemId> for Identified {
 impl Identified {
     /// Converts the quantity that a till sent with a scan to stock units. For a weighed item, some tills send the number of labels and
     /// others the weight. With a label for 350 g, 2 means 700 g, but 350 or more is taken as the weight itself.
-    ///
-    /// # Errors
-    /// If neither the label nor the till states the weight of a weighed item.
+    /// It is refused if neither the label nor the till states a weight.
     pub fn units(&self, stated: u64) -> Result<u64, CatalogRefusal> {
         match self.per_scan {
             PerScan::Weight(weight) if stated >= weight => Ok(stated),
@@ -93,10 +91,8 @@ impl Identified {
         }
     }
 
-    /// The units that `stated` means under `rule`.
-    ///
-    /// # Errors
-    /// If the weight of a weighed item is missing or ambiguous.
+    /// The units that `stated` means under `rule`. It is refused if a weight is missing or ambiguous: with a label for 350 g, a waste of 2
+    /// could be two packs or two grams.
     pub fn units_by(&self, stated: u64, rule: QtyRule) -> Result<u64, CatalogRefusal> {
         let weight_required = || Err(CatalogRefusal::WeightRequired(self.item.clone()));
         match (rule, self.per_scan) {
@@ -119,9 +115,6 @@ impl Identified {
 
 /// Resolves a store's item id or barcode to an item and the units per scan, or `None` if nothing matches. An unknown id is tried as a code
 /// and vice versa, because many tills have one field for both.
-///
-/// # Errors
-/// The first error of `index`.
 pub fn identify<I: CodeIndex>(
     index: &I,
     labels: &[ScaleLabel],
@@ -134,6 +127,7 @@ pub fn identify<I: CodeIndex>(
     };
     for Reading { names, contents } in readings(text, labels) {
         for name in names {
+            // Each name is tried as a barcode first, and then as an item's id.
             let (item, qty) = match (index.item_with_key(&key_of(&name))?, ItemId::verbatim(&name)) {
                 (Some(found), _) => found,
                 (None, Ok(item)) if index.is_item(&item)? => (item, Quantity::ONE),
@@ -162,7 +156,8 @@ impl Code {
 
 /// The ways to read a scan, in order of priority: as a GS1 label or literally, as other spellings of a GTIN, and as a scale label.
 fn readings<'a>(text: &'a str, labels: &'a [ScaleLabel]) -> impl Iterator<Item = Reading> + 'a {
-    let (data, plain) = (without_symbology(text), |names| Reading { names, contents: Contents::default() });
+    let data = without_symbology(text);
+    let plain = |names| Reading { names, contents: Contents::default() };
     let literal = plain(vec![text.to_owned(), data.to_owned()]);
     // The key of a GS1 label is its GTIN, so the literal reading would find the item and lose the weight.
     let first = match gs1::read(data) {

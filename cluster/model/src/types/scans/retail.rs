@@ -12,6 +12,7 @@ pub fn spellings(number: &str) -> Vec<String> {
         return Vec::new();
     }
     let digits = number.trim_start_matches('0');
+    // A UPC has a short and a long form, and the shop may have stored the other one. Each is listed with every padding, longest first.
     let other = expand_upc_e(&format!("{digits:0>8}")).or_else(|| compress_upc_a(&format!("{digits:0>12}")));
     let forms = [digits].into_iter().chain(other.as_deref().map(|other| other.trim_start_matches('0')));
     forms

@@ -64,17 +64,17 @@ impl ScaleLabel {
     /// Parses `text` as a label of this layout. Returns the codes under which its item may be stored, and its weight if it has one.
     pub(super) fn read(&self, text: &str) -> Option<Reading> {
         let label = format!("{:0>13}", text.trim_start_matches('0'));
-        if !is_number(text) || text.len() < DATA_DIGITS || label.len() != 13 {
-            return None;
-        }
-        if !label.starts_with(self.prefix()) || !has_check_digit(&label) {
+        let is_ean_13 = is_number(text) && text.len() >= DATA_DIGITS && label.len() == 13;
+        if !is_ean_13 || !label.starts_with(self.prefix()) || !has_check_digit(&label) {
             return None;
         }
         let digits = |symbol: char| -> String {
             let pairs = self.pattern.chars().zip(label.chars());
             pairs.filter(|&(kind, _)| kind == symbol).map(|(_, digit)| digit).collect()
         };
-        let (head, number) = (label.get(..=self.pattern.rfind('I')?)?, digits('I'));
+        // With the pattern `21IIIIIWWWWW`, a label that starts `210012300350` has the head `2100123` and the item number `00123`.
+        let head = label.get(..=self.pattern.rfind('I')?)?;
+        let number = digits('I');
         // Shops store such an item as a label with a value of zero, as the label's start, or as its number.
         let mut candidates = (0..10).map(|check| format!("{head:0<DATA_DIGITS$}{check}"));
         let blank = candidates.find(|code| has_check_digit(code))?;

@@ -132,6 +132,7 @@ impl TaggedItem {
 
     /// Fills the fields that the target of a merge lacks from `alias`, the item that is merged into it.
     pub(crate) fn completed_from(mut self, alias: Self) -> Self {
+        // A target without a current cost takes the alias's costs, unless it would lose its own history and gain no current cost.
         if self.cost.is_none() && (alias.cost.is_some() || !self.has_cost_history()) {
             self.copy_costs(&alias);
         }

@@ -15,7 +15,7 @@ impl TaggedItem {
     /// The most costs that an item keeps, which is 13 months of daily changes. Beyond that, it forgets the oldest.
     pub const MAX_COSTS: usize = 400;
 
-    /// The cost that applied at a time.
+    /// The cost that applied at a time. A time before the whole history gets the oldest cost.
     #[must_use]
     pub fn cost_at(&self, at: UtcMillis) -> Option<Amount> {
         match self.earlier_costs.as_deref() {
@@ -62,6 +62,7 @@ impl TaggedItem {
             }
         }
         kept.drain(..kept.len().saturating_sub(Self::MAX_COSTS));
+        // After the oldest costs are dropped, the history must not begin with a period that has no cost.
         if kept.first().is_some_and(|(_, cost)| cost.is_none()) {
             kept.remove(0);
         }

@@ -241,18 +241,9 @@ impl Command {
                     Occurred::At(at) => (Some(*at), None),
                     Occurred::Event(event) => (Some(event.occurred_at), Some(event)),
                 };
-                let Fact { store, item, kind, reason, reference, lookup, .. } = &**fact;
+                let Fact { ref store, ref item, kind, ref reason, ref reference, ref lookup, .. } = **fact;
                 let (reason, reference, lookup) = (reason.as_ref(), reference.as_ref(), lookup.as_ref());
-                return Some(FactRef {
-                    store,
-                    item,
-                    kind: *kind,
-                    occurred_at,
-                    event,
-                    reason,
-                    reference,
-                    lookup,
-                });
+                return Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup });
             }
             _ => return None,
         };

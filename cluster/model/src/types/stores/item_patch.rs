@@ -32,9 +32,10 @@ impl ItemPatch {
     /// codes, and keeps the current quantity of each code for which the patch states none.
     pub(crate) fn complete(&self, entry: &mut CatalogItem, current: Option<CatalogItem>) {
         let unquantified = BTreeSet::from_iter(self.unquantified_codes.iter().map(Code::key));
-        let known =
+        let current_codes =
             current.iter().flat_map(|item| &item.codes).map(|(code, qty)| (code.key().into_owned(), *qty));
-        let kept = BTreeMap::from_iter(known.filter(|(key, _)| unquantified.contains(key.as_str())));
+        let kept_quantities =
+            BTreeMap::from_iter(current_codes.filter(|(key, _)| unquantified.contains(key.as_str())));
         if let Some(current) = current {
             if self.keep_name {
                 entry.name = current.name;
@@ -58,7 +59,7 @@ impl ItemPatch {
             }
         }
         for (code, qty) in &mut entry.codes {
-            *qty = kept.get(&*code.key()).copied().unwrap_or(*qty);
+            *qty = kept_quantities.get(&*code.key()).copied().unwrap_or(*qty);
         }
     }
 

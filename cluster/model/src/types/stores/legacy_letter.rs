@@ -30,6 +30,7 @@ impl Members<'_> {
     /// The line whose item or code `reason` names, as `S1/A` or as `"4011"`.
     fn line_named_in(&self, reason: &str) -> Option<Self> {
         let lines: Vec<&RawValue> = serde_json::from_str(self.lines?.get()).ok()?;
+        // With a comma after every id, `/A,` cannot match the start of a longer one.
         let reason = format!("{reason},");
         lines.into_iter().filter_map(|line| serde_json::from_str(line.get()).ok()).find(|line: &Self| {
             read::<ItemId>(line.item_id).is_some_and(|item| reason.contains(&format!("/{item},")))

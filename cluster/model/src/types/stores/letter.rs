@@ -32,10 +32,7 @@ impl CauseCode {
     pub const DELIVERY_FAILED: Self = Self(Cow::Borrowed("delivery_failed"));
     const EVENT_EXISTS: Self = Self(Cow::Borrowed("event_exists"));
 
-    /// The code for a constant of the program.
-    ///
-    /// # Panics
-    /// If `code` is not valid.
+    /// The code for a constant of the program. It panics if `code` is not valid.
     #[must_use]
     pub fn from_static(code: &'static str) -> Self {
         code.parse().expect("a constant is a valid cause")

@@ -88,6 +88,7 @@ impl StoreRecord {
     /// The record with its state brought up to `now`: a scheduled pause starts or ends. Closing a store cancels its pause.
     pub(crate) fn advanced_to(self, now: UtcMillis) -> Self {
         let without_pause = |state| Self { name: self.name.clone(), state, ..Self::default() };
+        // The arms in order: closed, no pause scheduled, the pause is over or empty, it has yet to start, it is in progress.
         match (self.paused_from, self.paused_until) {
             _ if self.state == TradingState::Closed => without_pause(TradingState::Closed),
             (None, None) => self,

@@ -87,10 +87,7 @@ pub struct Amount {
 pub struct AmountError(pub u64);
 
 impl Amount {
-    /// Creates an amount from a number of minor units, such as cents.
-    ///
-    /// # Errors
-    /// If `minor_units` exceeds [`MAX_TOTAL`].
+    /// Creates an amount from a number of minor units, such as cents, which must not exceed [`MAX_TOTAL`].
     pub const fn new(minor_units: u64, currency: Currency) -> Result<Self, AmountError> {
         if minor_units > MAX_TOTAL {
             Err(AmountError(minor_units))
@@ -141,9 +138,6 @@ pub struct CurrencyError;
 
 impl Currency {
     /// The three-letter code.
-    ///
-    /// # Panics
-    /// Never, because the constructor accepts only ASCII capital letters.
     #[must_use]
     pub fn as_str(&self) -> &str {
         str::from_utf8(&self.0).expect("three capital letters")

@@ -25,10 +25,7 @@ impl Quantity {
     /// One unit.
     pub const ONE: Self = Self(1);
 
-    /// Validates `units`.
-    ///
-    /// # Errors
-    /// If `units` is 0 or above [`MAX_TOTAL`].
+    /// Validates `units`, which must be from 1 to [`MAX_TOTAL`].
     pub const fn new(units: u64) -> Result<Self, QuantityError> {
         if units == 0 || units > MAX_TOTAL { Err(QuantityError(units)) } else { Ok(Self(units)) }
     }

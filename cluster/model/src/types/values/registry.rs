@@ -43,11 +43,8 @@ impl FromStr for WebhookUrl {
         let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
         let has_host = rest.is_some_and(|rest| !rest.starts_with(['/', '?', '#', ':']) && !rest.is_empty());
         let is_printable = text.bytes().all(|byte| byte.is_ascii_graphic());
-        if has_host && is_printable && text.len() <= MAX_URL_BYTES {
-            Ok(Self(text.into()))
-        } else {
-            Err(UrlError)
-        }
+        let is_valid = has_host && is_printable && text.len() <= MAX_URL_BYTES;
+        if is_valid { Ok(Self(text.into())) } else { Err(UrlError) }
     }
 }
 
@@ -59,11 +56,8 @@ impl FromStr for Secret {
         let is_base64 = base64.len().is_multiple_of(4)
             && base64.len() - digits.len() <= 2
             && digits.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'+' || byte == b'/');
-        if is_base64 && SECRET_LENGTHS.contains(&base64.len()) {
-            Ok(Self(text.into()))
-        } else {
-            Err(SecretError)
-        }
+        let is_valid = is_base64 && SECRET_LENGTHS.contains(&base64.len());
+        if is_valid { Ok(Self(text.into())) } else { Err(SecretError) }
     }
 }
 

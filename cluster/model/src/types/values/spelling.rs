@@ -20,6 +20,7 @@ impl StoreId {
                 key.push(character);
                 continue;
             }
+            // Decomposing separates a letter from its accents, which are the combining marks of this range.
             let letters = DecomposingNormalizerBorrowed::new_nfd()
                 .normalize_iter(std::iter::once(character))
                 .filter(|c| !('\u{300}'..='\u{36f}').contains(c));

@@ -59,10 +59,7 @@ pub struct Unit {
 pub struct UnitError;
 
 impl Unit {
-    /// Validates a unit.
-    ///
-    /// # Errors
-    /// If the name or the decimals are beyond the limits.
+    /// Creates a unit, unless its name or its decimals are beyond their limits.
     pub fn new(name: impl AsRef<str>, decimals: u8) -> Result<Self, UnitError> {
         let name = ItemName::verbatim(name.as_ref()).map_err(|_| UnitError)?;
         Some(Self { name, decimals }).filter(Self::is_valid).ok_or(UnitError)
@@ -113,8 +110,9 @@ impl Unit {
             _ => return None,
         };
         let scaled = |size: u128, decimals: u8| size.checked_mul(10_u128.checked_pow(decimals.into())?);
-        let (times, over) = (scaled(from_size, self.decimals)?, scaled(size, from.decimals)?);
-        u64::try_from(times.checked_mul(qty.into())?.checked_add(over / 2)? / over).ok()
+        let numerator = scaled(from_size, self.decimals)?.checked_mul(qty.into())?;
+        let denominator = scaled(size, from.decimals)?;
+        u64::try_from(numerator.checked_add(denominator / 2)? / denominator).ok()
     }
 }
 
@@ -134,15 +132,12 @@ pub enum DecimalError {
 }
 
 /// Parses a decimal as a whole number of the unit's smallest steps: `-0.350` with 3 decimals gives -350. It never rounds.
-///
-/// # Errors
-/// If the text is no number, or the quantity is not whole or too large.
 pub fn to_whole(text: &str, decimals: u8) -> Result<i64, DecimalError> {
-    let (unsigned, width) = (text.strip_prefix(['-', '+']).unwrap_or(text), usize::from(decimals));
+    let width = usize::from(decimals);
+    let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
-    if whole.len() + fraction.len() == 0
-        || !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit())
-    {
+    let is_all_digits = whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit());
+    if whole.len() + fraction.len() == 0 || !is_all_digits {
         return Err(DecimalError::NotANumber);
     }
     let fraction = fraction.trim_end_matches('0');
@@ -157,7 +152,8 @@ pub fn to_whole(text: &str, decimals: u8) -> Result<i64, DecimalError> {
 /// Writes a whole quantity with all of its unit's decimals, such as `-0.350`.
 #[must_use]
 pub fn to_decimal(whole: i64, decimals: u8) -> String {
-    let (sign, decimals) = (if whole < 0 { "-" } else { "" }, usize::from(decimals));
+    let sign = if whole < 0 { "-" } else { "" };
+    let decimals = usize::from(decimals);
     let mut text = format!("{sign}{:0width$}", whole.unsigned_abs(), width = decimals + 1);
     if decimals > 0 {
         text.insert(text.len() - decimals, '.');
