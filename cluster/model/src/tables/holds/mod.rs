@@ -571,11 +571,6 @@ impl Holds {
         (rows.len() <= most).then_some(rows)
     }
 
-    /// Open holds that have a deadline, the earliest first.
-    pub fn by_deadline(&self) -> impl Iterator<Item = &Hold> {
-        self.deadlines.iter().map(|key| self.holds.get(key.ix))
-    }
-
     /// The number of open holds that are past their deadline. It lags behind when many become overdue at once, because each log
     /// entry counts only a limited number.
     pub fn due_count(&self) -> u64 {
