@@ -105,7 +105,7 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::Holds(holds) => holds.into_iter().try_for_each(|hold| self.load_hold(hold))?,
             Chunk::Transfers(all) => all.into_iter().try_for_each(|transfer| self.load_transfer(transfer))?,
             Chunk::ItemSums(all) => {
-                all.into_iter().try_for_each(|(item, sums)| self.load_sums(item, sums))?
+                all.into_iter().try_for_each(|(item, sums)| self.load_sums(item, sums))?;
             }
             Chunk::Orders(orders) => orders.into_iter().try_for_each(|order| self.load_order(order))?,
             Chunk::Subscriptions(all) => all.into_iter().try_for_each(|one| self.load_subscription(one))?,

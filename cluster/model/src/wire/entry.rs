@@ -151,7 +151,7 @@ impl Applied {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{HoldId, ItemId, LetterBody, Line, Quantity, Reason, Reference, StoreId, codec};
+    use crate::{HoldId, ItemId, LetterBody, Line, Quantity, Reason, Reference, StoreId};
 
     #[test]
     fn the_memory_estimate_of_a_request_bounds_its_encoded_size() {
@@ -195,7 +195,7 @@ mod tests {
             let actor = Some(Actor::new("a".repeat(64)).unwrap());
             let key = Some(Key { id: u128::MAX, fingerprint: u64::MAX });
             let request = Request { command, key, actor };
-            let encoded = codec::encode(&request).len();
+            let encoded = encode(&request).len();
             assert!(encoded <= request.memory_bytes(), "{encoded} bytes");
         }
     }

@@ -3,7 +3,6 @@
 mod history;
 
 use self::history::{apply_history, starts, violations};
-use super::*;
 use crate as model;
 use crate::Seq;
 use crate::tables::Row;

@@ -22,7 +22,7 @@ impl Account<'_> {
 
 /// The total of the refunds that state an amount, in minor units.
 fn stated_total<'a>(refunds: impl Iterator<Item = &'a Refund>) -> u64 {
-    refunds.filter_map(|refund| refund.amount).map(|amount| amount.minor_units()).fold(0, u64::saturating_add)
+    refunds.filter_map(|refund| refund.amount).map(Amount::minor_units).fold(0, u64::saturating_add)
 }
 
 impl Order {

@@ -26,7 +26,7 @@ use crate::collections::slab::Identified;
 use crate::types::stores::reporter::PackedReports;
 use crate::version::Rules;
 use crate::{
-    ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
+    Amount, ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
     RefundKey, Refusal, Return, Seq, StoreId, UtcMillis,
 };
@@ -419,7 +419,7 @@ impl Order {
             .wrapping_add(digest::of_optional(DigestKind::OrderDetail, self.id, self.detail.as_ref()))
             .wrapping_add(digest::of_optional(DigestKind::OrderExtension, self.id, self.extension.as_ref()));
         (0_u64..).zip(&self.payments).fold(head, |sum, (position, OrderPayment { payment, seq })| {
-            let amount = payment.amount.map(|amount| amount.minor_units());
+            let amount = payment.amount.map(Amount::minor_units);
             let currency = payment.amount.map_or(0, |amount| text(amount.currency().as_str()));
             let mut bytes = DigestInput::new();
             bytes.wide(id).wide(text(payment.id.as_str())).wide(currency).optional(amount);
