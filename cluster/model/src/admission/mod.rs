@@ -123,6 +123,7 @@ impl<'a> Admission<'a> {
     }
 
     /// Estimates the work of one command or atomic batch, or returns the index and refusal of the request that makes it too large.
+    /// Adds its effects to the footprint. [`Self::work_of`] checks a single request against the budget, so only a batch's sum is checked here.
     fn judge(&mut self, unit: &[Request]) -> Result<u64, (usize, Refusal)> {
         let mut total = 0_u64;
         (self.pairs, self.saved) = (0, 0);
@@ -134,6 +135,7 @@ impl<'a> Admission<'a> {
             }
             self.footprint.note(&request.command);
         }
+        // Scarce goods shorten a search, and cache misses lengthen it. Both decide how full the entry is, but refuse no request.
         Ok((total - self.saved).saturating_add(self.pairs * COLD_PAIR))
     }
 

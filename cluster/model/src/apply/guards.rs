@@ -153,9 +153,11 @@ impl<'a> ScopeCheck<'a> {
     fn run(&mut self, command: &'a Command) -> InScope {
         self.sources(command.sourced_lines())?;
         command.ask(|command| command.check_scope(self))?;
-        match command.order() {
-            Some(order) if command.has_chargebacks() => self.all_money(order),
-            _ => Ok(()),
+        if command.has_chargebacks()
+            && let Some(order) = command.order()
+        {
+            self.all_money(order)?;
         }
+        Ok(())
     }
 }

@@ -26,9 +26,9 @@ pub struct Properties<'a> {
     /// Whether the command may appear in a batch. Commands that administer the cluster may not.
     pub batchable: bool,
     /// Whether the till role stands in for the stock role. A limited role allows nothing unless the command says so.
-    pub(crate) for_till: bool,
+    pub(crate) allows_till_role: bool,
     /// Whether the floor role stands in for the stock role.
-    pub(crate) for_floor: bool,
+    pub(crate) allows_floor_role: bool,
     /// The number of rows that the command counts, adjusts, wastes, blocks or ships.
     pub(crate) corrected_rows: usize,
     /// Whether the command ends the transit of a transfer's goods, and so cannot occur before their shipment.
@@ -114,8 +114,8 @@ impl<'a> Properties<'a> {
             idempotent: false,
             needs_lookup: false,
             batchable: true,
-            for_till: false,
-            for_floor: false,
+            allows_till_role: false,
+            allows_floor_role: false,
             corrected_rows: 0,
             follows_shipment: false,
             sequel: Sequel::SettleTarget,

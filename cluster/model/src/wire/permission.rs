@@ -5,11 +5,13 @@ use crate::{Command, OrderAction, Properties, Role, RoleName, Roles, Source, Tar
 impl Command {
     /// Checks that `roles` allow the command, or returns a role that is missing.
     pub fn check_roles(&self, roles: Roles) -> Result<(), Role> {
-        let Properties { role, other_role, for_till, for_floor, .. } = self.properties();
+        let Properties { role, other_role, allows_till_role, allows_floor_role, .. } = self.properties();
         let is_import = || self.options().tagged.run.is_some() || self.options().tagged.book_entry;
         // The till and floor roles stand in for the read and stock roles, but only on the commands meant for them, and never in an import.
-        let has_limited_role =
-            || (for_till && roles.contains(RoleName::Till)) || (for_floor && roles.contains(RoleName::Floor));
+        let has_limited_role = || {
+            (allows_till_role && roles.contains(RoleName::Till))
+                || (allows_floor_role && roles.contains(RoleName::Floor))
+        };
         let allow = |role| {
             roles.allow(role)
                 || (matches!(role, Role::Read | Role::Stock) && has_limited_role() && !is_import())

@@ -36,12 +36,12 @@ pub async fn entry(State(app): State<App>, Path(item): Path<String>, uri: Uri) -
 }
 
 fn local_entry(view: &View, item: &ItemId) -> rusqlite::Result<Option<CatalogItem>> {
-    view.catalog_item(item.as_str())?.map(|entry| for_till(view, entry)).transpose()
+    view.catalog_item(item.as_str())?.map(|entry| allows_till_role(view, entry)).transpose()
 }
 
 /// A till gets no cost, although the agent's key may. The entry of a kit or an alias shows the stop-sale of its goods, so that one
 /// look-up tells whether it may be sold.
-fn for_till(view: &View, mut entry: CatalogItem) -> rusqlite::Result<CatalogItem> {
+fn allows_till_role(view: &View, mut entry: CatalogItem) -> rusqlite::Result<CatalogItem> {
     entry.hide_cost();
     if entry.stop_sale.is_none() && (!entry.components.is_empty() || entry.merged_into.is_some()) {
         entry.stop_sale = view.stop_sale(entry.item_id.as_str())?;
@@ -65,7 +65,8 @@ async fn relay(app: &App, uri: &Uri) -> HandlerResult {
     let mut page: CatalogPage =
         serde_json::from_slice(&body).map_err(|error| of_cluster(Error::Protocol(error.to_string())))?;
     let found = std::mem::take(&mut page.items);
-    let adapted = app.with_view(|view| found.into_iter().map(|entry| for_till(view, entry)).collect());
+    let adapted =
+        app.with_view(|view| found.into_iter().map(|entry| allows_till_role(view, entry)).collect());
     page.items = adapted.await.map_err(unreadable)?;
     Ok(json(200, &page))
 }

@@ -9,7 +9,7 @@ impl<'a> Handler<'a> for BeginBatch {
         Properties {
             idempotent: true,
             batchable: false,
-            for_till: true,
+            allows_till_role: true,
             ..Properties::new(Role::Read, Target::Batch)
         }
     }

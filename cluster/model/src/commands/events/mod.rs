@@ -14,8 +14,8 @@ use crate::{FactKind, ReceiptKind};
 /// The properties of a command that reports a fact of this `kind`, whether it names an item or a code.
 const fn fact_properties(target: Target<'_>, kind: FactKind) -> Properties<'_> {
     Properties {
-        for_till: matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return)),
-        for_floor: !matches!(kind, FactKind::Sale(_)),
+        allows_till_role: matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return)),
+        allows_floor_role: !matches!(kind, FactKind::Sale(_)),
         corrected_rows: matches!(kind, FactKind::Count { .. }) as usize,
         sequel: Sequel::Reconciled,
         ..Properties::new(Role::Stock, target)

@@ -18,7 +18,7 @@ impl<'a> Handler<'a> for ReverseMovement<'a> {
         Properties {
             idempotent: true,
             needs_lookup: true,
-            for_floor: true,
+            allows_floor_role: true,
             sequel: Sequel::SettleChanged,
             ..Properties::new(Role::Stock, Target::Movement(self.request.seq))
         }

@@ -18,17 +18,19 @@ impl<'a> Handler<'a> for BookEvent<'a> {
     fn properties(&self) -> Properties<'a> {
         let target = Target::Store(&self.event.store);
         let base = Properties::new(Role::Stock, target);
-        let usual = Properties { for_floor: true, sequel: Sequel::Reconciled, ..base };
+        let usual = Properties { allows_floor_role: true, sequel: Sequel::Reconciled, ..base };
         let properties = match self.event.kind {
             StoreEventKind::Scan { kind, .. } => Properties {
                 needs_lookup: matches!(kind, FactKind::Count { .. }),
                 ..super::fact_properties(target, kind)
             },
-            StoreEventKind::Void { .. } => Properties { needs_lookup: true, for_till: true, ..usual },
-            StoreEventKind::Return { .. } => Properties { for_till: true, ..usual },
+            StoreEventKind::Void { .. } => Properties { needs_lookup: true, allows_till_role: true, ..usual },
+            StoreEventKind::Return { .. } => Properties { allows_till_role: true, ..usual },
             StoreEventKind::Waste { .. } => Properties { corrected_rows: 1, ..usual },
             // The floor writes goods off as waste, which the report shows as a loss.
-            StoreEventKind::Adjustment { .. } => Properties { corrected_rows: 1, for_floor: false, ..usual },
+            StoreEventKind::Adjustment { .. } => {
+                Properties { corrected_rows: 1, allows_floor_role: false, ..usual }
+            }
             StoreEventKind::Fulfillment { .. }
             | StoreEventKind::Receipt { .. }
             | StoreEventKind::Substitution { .. }

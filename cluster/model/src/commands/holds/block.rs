@@ -21,7 +21,7 @@ impl<'a> Handler<'a> for Block<'a> {
             lines: Some(self.lines),
             effect: Effect::Creates,
             idempotent: !self.hold.uuid().is_nil(),
-            for_floor: true,
+            allows_floor_role: true,
             corrected_rows: self.lines.len(),
             ..Properties::new(Role::Stock, Target::NewHold(self.hold))
         }

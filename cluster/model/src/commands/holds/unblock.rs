@@ -16,7 +16,7 @@ pub struct Unblock<'a> {
 impl<'a> Handler<'a> for Unblock<'a> {
     fn properties(&self) -> Properties<'a> {
         Properties {
-            for_floor: true,
+            allows_floor_role: true,
             lines: self.part.lines,
             idempotent: self.part.lines.is_none(),
             ..Properties::new(Role::Stock, Target::Hold(self.hold))

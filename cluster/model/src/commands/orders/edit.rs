@@ -22,7 +22,7 @@ impl<'a> Handler<'a> for EditOrder<'a> {
             other_role: has_no_refund.then_some(Role::Stock),
             effect: Effect::Grows,
             idempotent: true,
-            for_floor: has_no_refund,
+            allows_floor_role: has_no_refund,
             ..Properties::new(Role::Sell, Target::Order(self.order))
         }
     }

@@ -22,7 +22,7 @@ impl<'a> Handler<'a> for Pick<'a> {
         Properties {
             lines: self.lines,
             other_role: Some(Role::Stock),
-            for_floor: true,
+            allows_floor_role: true,
             ..Properties::new(Role::Sell, Target::Order(self.order))
         }
     }

@@ -178,7 +178,7 @@ impl Inventory {
             hold.terms.has_default_deadline &= wanted.expiry == Expiry::Default;
         });
         let deadline = self.checkout_deadline(ix, wanted);
-        // A checkout may postpone or remove the deadline, but never brings it forward.
+        // A checkout may add, postpone or remove a deadline, but never shortens one.
         let is_removed = wanted.expiry == Expiry::Never && old_deadline.is_some();
         if is_removed || deadline.at > old_deadline {
             self.set_deadline(step, by, ix, deadline);

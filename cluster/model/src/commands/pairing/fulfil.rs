@@ -19,7 +19,7 @@ impl<'a> Handler<'a> for Fulfil<'a> {
         Properties {
             lines: self.request.lines,
             other_role: Some(Role::Stock),
-            for_floor: true,
+            allows_floor_role: true,
             idempotent: true,
             sequel: Sequel::Reconciled,
             ..Properties::new(Role::Sell, Target::Order(self.order))

@@ -20,7 +20,7 @@ impl<'a> Handler<'a> for ReceiveTransfer {
     fn properties(&self) -> Properties<'a> {
         Properties {
             idempotent: self.qty.is_none(),
-            for_floor: true,
+            allows_floor_role: true,
             sequel: Sequel::Reconciled,
             follows_shipment: true,
             ..Properties::new(Role::Stock, Target::Transfer(self.transfer))

@@ -264,6 +264,7 @@ impl Inventory {
     }
 
     /// Reverses the selected movements, and removes their units and the selected rows from the report's goods and shares.
+    /// `content` identifies the request, so that [`Self::book_reversals`] can mark the movements for its retries.
     fn retract(
         &mut self,
         step: &mut Step,
@@ -286,6 +287,7 @@ impl Inventory {
             let qty = goods.take(&row, original.delta.unsigned_abs());
             if let Some(share) = report.shares.get_mut(&row) {
                 share.units = share.units.saturating_sub(qty);
+                // Only a movement that names the document had units that it covered.
                 share.covered =
                     share.covered.saturating_sub(original.document.map_or(0, |_| qty)).min(share.units);
             }
@@ -297,8 +299,8 @@ impl Inventory {
         report.goods =
             report.goods.iter().map(row_of).filter_map(|row| line_of(&row, goods.of(&row))).collect();
         // Reusing the id of a reversed request is a conflict, and not a retry.
-        if let (DocumentSlot::Order(ix), Some((_, content))) = (file.document, &mut report.part) {
-            *content = REVERSED_CONTENT;
+        if let (DocumentSlot::Order(ix), Some((_, request_hash))) = (file.document, &mut report.part) {
+            *request_hash = REVERSED_CONTENT;
             self.keep_request_id(ix, report);
         }
     }

@@ -16,7 +16,7 @@ impl<'a> Handler<'a> for TakeBack<'a> {
         Properties {
             lines: Some(&self.returned.request.lines),
             other_role: Some(Role::Stock),
-            for_floor: true,
+            allows_floor_role: true,
             idempotent: true,
             sequel: Sequel::Reconciled,
             ..Properties::new(Role::Sell, Target::Order(self.order))

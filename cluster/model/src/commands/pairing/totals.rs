@@ -9,8 +9,10 @@ use crate::types::stores::reporter::PackedReports;
 use crate::{FulfillmentId, Reported};
 
 impl OpenFile {
-    /// By reporter and row, the totals that a new report with a named reporter would be paired with. A total that includes a report without
-    /// a named reporter is left out, because it is added and not paired. A till's sales are the exception: they always pair.
+    /// By reporter and row, the totals that a new stated report would be paired with, that is, taken for the same goods.
+    ///
+    /// A report that is not stated has the reporter that its route implies, and its units add to those of others. A total that includes
+    /// one is therefore left out. A till's sales are the exception: they always pair.
     fn pairable_totals(&self, act: Act) -> Vec<Reported> {
         let mut totals = Vec::new();
         let mut added = Units::default();
@@ -114,7 +116,8 @@ impl Inventory {
         let destination = self.row_key(transfer.to);
         let mut reported = file.pairable_totals(Act::Receipt);
         reported.retain(|total| total.row == destination);
-        // Released clients know three reporters, so receipts on the row's route show as the system's.
+        // Receipts that name the row instead of the transfer have a fourth total. Released clients know three reporters, so it shows as
+        // the system's. The two pair like any totals, so the larger one stands for both.
         let qty = file.reported_from(ROW_RECEIPTS, Act::Receipt).of(&destination).min(MAX_TOTAL);
         match reported.iter_mut().find(|total| total.reporter == Reporter::System) {
             Some(total) => total.qty = total.qty.max(qty),

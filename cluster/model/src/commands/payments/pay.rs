@@ -86,7 +86,7 @@ impl<'a> Handler<'a> for Pay<'a> {
         if is_deposit != self.is_deposit || has_other_currency {
             return Err(exists);
         }
-        // A new capture is never a retry. Any other report is one unless it improves the amount.
+        // A new capture is never a retry. Any other report is one, unless it improves the amount or contradicts the final one.
         let (known, new) = (payment.amount, self.amount);
         if self.outcome == PaymentOutcome::Authorized {
             let has_final_amount = known.is_some() && !has_authorized_amount;

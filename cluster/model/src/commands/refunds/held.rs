@@ -165,10 +165,12 @@ impl Inventory {
         }
     }
 
-    /// Marks a held or dismissed refund that was `paid` anyway as released, and raises a notice unless it only lacked an amount.
+    /// Releases a refund that was `paid` although it was held, dismissed or revoked, and raises a notice unless it only lacked an amount.
+    /// The notice asks for the money back if nothing was owed, and otherwise says that the buyer has both the goods and the money.
     pub(super) fn reconcile_held_payout(&mut self, step: &mut Step, ix: OrderSlot, paid: &Owed) {
         let order = self.orders.get(ix);
         if order.is_suspended(paid) {
+            // Before `refunds_follow_provider`, a dismissed refund always counts as one for goods that have left.
             let have_left =
                 || !self.rules().refunds_follow_provider || self.refunds_for_left_goods(ix).contains(paid);
             match order.hold_of(paid) {

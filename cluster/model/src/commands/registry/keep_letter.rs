@@ -16,7 +16,7 @@ impl<'a> Handler<'a> for KeepLetter<'a> {
             other_role: is_from_store.then_some(Role::Stock),
             effect: Effect::Creates,
             idempotent: !self.letter.id.uuid().is_nil(),
-            for_floor: is_from_store,
+            allows_floor_role: is_from_store,
             ..Properties::new(Role::Admin, Target::Store(self.letter.store))
         }
     }

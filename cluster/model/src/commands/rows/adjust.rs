@@ -15,7 +15,7 @@ pub struct Adjust<'a> {
 impl<'a> Handler<'a> for Adjust<'a> {
     fn properties(&self) -> Properties<'a> {
         Properties {
-            for_floor: self.delta < 0,
+            allows_floor_role: self.delta < 0,
             corrected_rows: 1,
             ..Properties::new(Role::Stock, Target::Row(self.row.store, self.row.item))
         }

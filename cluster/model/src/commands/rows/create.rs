@@ -13,7 +13,7 @@ impl<'a> Handler<'a> for CreateRow<'a> {
     fn properties(&self) -> Properties<'a> {
         Properties {
             effect: Effect::Creates,
-            for_floor: self.opening == 0,
+            allows_floor_role: self.opening == 0,
             ..Properties::new(Role::Stock, Target::Row(self.row.store, self.row.item))
         }
     }

@@ -140,7 +140,7 @@ pub fn check_open(header: &StocktakeView) -> Result<(), StocktakeRefusal> {
 /// The properties of a command that the people who count send to stocktake `id`.
 fn counting_properties<'a>(id: StocktakeId) -> Properties<'a> {
     let properties = Properties::new(Role::Stock, Target::Stocktake(id));
-    Properties { batchable: false, effect: Effect::Grows, for_floor: true, ..properties }
+    Properties { batchable: false, effect: Effect::Grows, allows_floor_role: true, ..properties }
 }
 
 /// Estimates the work of changing `records` of stocktake `id`. Its first change after a snapshot also copies a reference to each record.

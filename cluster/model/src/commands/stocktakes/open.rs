@@ -27,7 +27,7 @@ impl<'a> Handler<'a> for OpenStocktake<'a> {
             effect: Effect::Creates,
             idempotent: !self.id.uuid().is_nil(),
             batchable: false,
-            for_floor: true,
+            allows_floor_role: true,
             ..Properties::new(Role::Stock, Target::Store(self.store))
         }
     }

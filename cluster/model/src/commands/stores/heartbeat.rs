@@ -33,7 +33,7 @@ impl<'a> Handler<'a> for RecordHeartbeat<'a> {
     fn properties(&self) -> Properties<'a> {
         Properties {
             idempotent: true,
-            for_till: self.closed_notices.is_empty(),
+            allows_till_role: self.closed_notices.is_empty(),
             ..Properties::new(Role::Stock, Target::Store(&self.heartbeat.store))
         }
     }

@@ -13,7 +13,7 @@ impl<'a> Handler<'a> for CloseTransfer<'a> {
     fn properties(&self) -> Properties<'a> {
         Properties {
             idempotent: true,
-            for_floor: true,
+            allows_floor_role: true,
             follows_shipment: true,
             ..Properties::new(Role::Stock, Target::Transfer(self.transfer))
         }

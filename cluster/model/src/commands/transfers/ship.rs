@@ -41,7 +41,7 @@ impl<'a> Handler<'a> for Ship<'a> {
         Properties {
             effect: Effect::Creates,
             idempotent: !self.id.uuid().is_nil(),
-            for_floor: true,
+            allows_floor_role: true,
             corrected_rows: 1,
             ..Properties::new(Role::Stock, target)
         }

@@ -14,7 +14,7 @@ impl<'a> Handler<'a> for ShipRequest {
     fn properties(&self) -> Properties<'a> {
         Properties {
             idempotent: true,
-            for_floor: true,
+            allows_floor_role: true,
             corrected_rows: 1,
             ..Properties::new(Role::Stock, Target::Transfer(self.transfer))
         }

@@ -14,6 +14,7 @@ pub struct DeliveryLine {
     pub is_blocked: bool,
 }
 
+/// Computes each receipt's share of the goods, row by row. Only the destination's row has expected units to cover them.
 pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Tallies {
     let mut tallies = Tallies::new();
     for (row, mut claims) in claims_of(reports, |_| true) {
@@ -22,7 +23,8 @@ pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Talli
             line.qty = delivery.expected;
             line.unfiled = delivery.unfiled;
         }
-        // Keep the order of arrival, so that nothing is rebooked. That would block the goods again, even if they were written off since.
+        // `tally` orders reports by time, so a late one can change earlier shares, which are then booked again. Goods that arrive blocked
+        // would be blocked again, even if they were written off since. Times that never decrease keep the order of arrival instead.
         if delivery.is_blocked {
             let mut latest_ms = i64::MIN;
             for claim in &mut claims {
