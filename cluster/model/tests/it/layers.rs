@@ -7,6 +7,9 @@ use std::path::{Path, PathBuf};
 /// The folders that are below all subjects.
 const FOUNDATIONS: [&str; 4] = ["types", "tables", "dedup", "state"];
 
+/// How the source writes a call on the state.
+const RECEIVERS: [&str; 5] = ["self.", "state.", "state().", "inventory.", "Self::"];
+
 fn source(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(path)
 }
@@ -48,10 +51,11 @@ fn uses_among(folders: &[(String, String)]) -> BTreeMap<(&str, &str), BTreeSet<&
     for (caller, code) in folders {
         let code = String::from_iter(code.split_whitespace());
         for (callee, offered) in folders.iter().filter(|(callee, _)| callee != caller) {
+            // If the caller defines a function of the same name, that is a method of another type.
             let is_called = |name: &&str| {
-                [format!("self.{name}("), format!("state.{name}("), format!("Self::{name})")]
-                    .iter()
-                    .any(|call| code.contains(call))
+                let is_after = |prefix: &&str| code.contains(&format!("{prefix}{name}("));
+                (RECEIVERS.iter().any(is_after) || code.contains(&format!("Self::{name})")))
+                    && !is_after(&"fn")
             };
             let imported = code.contains(&format!("commands::{callee}::")).then_some("an import");
             for used in offered_methods(offered).into_iter().filter(is_called).chain(imported) {

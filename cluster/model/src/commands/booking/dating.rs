@@ -6,7 +6,7 @@
 use super::live_row::LiveRow;
 use crate::commands::prelude::*;
 use crate::types::ledger::movement::ALREADY_COUNTED;
-use crate::{CountTime, EventId, FactCause};
+use crate::{CountTime, EventId, FactCause, MAX_CLOCK_STEP_MS};
 
 impl Inventory {
     /// Dates the movements in `step.records[first..]` that changed on hand. A time in the future is replaced by the commit time.
@@ -150,6 +150,11 @@ impl Inventory {
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, time);
+    }
+
+    /// Whether `time` is further in the future than clock skew between leaders can explain.
+    pub(crate) fn is_ahead(&self, time: UtcMillis) -> bool {
+        time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
     }
 
     /// Whether a count's time is further in the future than clock skew can explain, which means that a clock was wrong.

@@ -71,6 +71,11 @@ impl Inventory {
         RowKey { store: row.store.clone(), item: self.stocked_as(&row.store, &row.item) }
     }
 
+    /// The id of a row's item after any merges.
+    pub(crate) fn final_item_of(&self, row: RowSlot) -> &ItemId {
+        self.final_id(self.items.text(self.rows.get(row).item))
+    }
+
     /// Sums `lines` by row, after following any merges.
     pub(crate) fn units_in(&self, lines: &[Line]) -> Units {
         let mut units = Units::default();

@@ -451,11 +451,6 @@ impl Inventory {
         parts.iter().map(sets).min().unwrap_or(0)
     }
 
-    /// The id of a row's item after any merges.
-    pub(crate) fn final_item_of(&self, row: RowSlot) -> &ItemId {
-        self.final_id(self.items.text(self.rows.get(row).item))
-    }
-
     /// The ledger record that created a hold's basket: that of its order if it has one, because an order can get a new hold.
     fn basket_seq(&self, ix: HoldSlot) -> u64 {
         let hold = self.holds.get(ix);

@@ -87,11 +87,6 @@ impl Inventory {
         step.notices.extend(doubtful.into_iter().map(|(store, items)| recount_notice(store, &items)));
     }
 
-    /// Whether `time` is further in the future than clock skew between leaders can explain.
-    pub(crate) fn is_ahead(&self, time: UtcMillis) -> bool {
-        time.0.saturating_sub(self.clock.utc().0.0) > MAX_CLOCK_STEP_MS
-    }
-
     /// The latest counts that are dated in the future. They are sorted by row, because the timeline's order differs between members.
     fn future_counts(&self) -> BTreeMap<RowSlot, CountTime> {
         let latest = self.timeline.rows().filter_map(|(ix, times)| Some((ix, times.latest_count?)));
