@@ -1,7 +1,7 @@
 //! The model versions, which select the rules that `apply` uses. An entry always replays under the version that it was logged with.
 
 /// The highest model version that this release supports. Version 2 adds API keys, and version 4 Unicode ids. `Rules` has the changes
-/// to existing commands, and [`crate::Properties::model_version`] the version that adds each command.
+/// to existing commands, and [`crate::Command::model_version`] the version that adds each command.
 pub const MODEL_VERSION: u32 = 11;
 
 /// The lowest model version at which a leader serves requests. Older rules only replay.

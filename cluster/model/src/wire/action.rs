@@ -172,7 +172,39 @@ impl From<Action> for Command {
     }
 }
 
+/// The options that an action keeps. [`Command::with_options`] drops the others.
+pub(super) enum Accepts {
+    /// All options if its target is an order or a transfer, and otherwise none.
+    ByTarget,
+    /// `if_record_version`, which is a request's `ifVersion` for a record that stores no version.
+    RecordVersion,
+    TaggedOptions,
+}
+
 impl Action {
+    pub(super) const fn accepts(&self) -> Accepts {
+        match self {
+            Self::Refund { .. }
+            | Self::Chargeback { .. }
+            | Self::ReverseChargeback { .. }
+            | Self::ReleaseRefund { .. }
+            | Self::DismissRefund { .. }
+            | Self::AmendDelivery { .. }
+            | Self::ShipRequest { .. }
+            | Self::RotateKey { .. }
+            | Self::ExpireSecrets { .. }
+            | Self::Agree(_)
+            | Self::WithdrawAgreement { .. }
+            | Self::PauseWriteBack { .. } => Accepts::ByTarget,
+            Self::SetLaunch { .. }
+            | Self::EndLaunch { .. }
+            | Self::PutStore { .. }
+            | Self::DeleteStore { .. }
+            | Self::SetScaleLabels { .. } => Accepts::RecordVersion,
+            Self::Merge(_) | Self::SetStopSale { .. } => Accepts::TaggedOptions,
+        }
+    }
+
     pub(super) const fn model_version(&self) -> u32 {
         match self {
             Self::Refund { .. }

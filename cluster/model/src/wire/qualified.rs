@@ -9,13 +9,14 @@ use std::sync::{Arc, LazyLock};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use super::action::Accepts;
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Action, AgentReport, Amount, Command, DeadLetterId, Description, ExpectedLine, HoldId, IfShort,
-    ItemDetails, ItemPatch, LetterAction, LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference,
-    RefundId, Reporter, Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy,
-    SubscriptionAction, Target, Unit, UtcMillis, codec,
+    AgentReport, Amount, Command, DeadLetterId, Description, ExpectedLine, HoldId, IfShort, ItemDetails,
+    ItemPatch, LetterAction, LetterBody, LetterCause, Metadata, PaymentId, QtyCounts, Reference, RefundId,
+    Reporter, Request, Rerouting, RowKey, RunId, SignalBasis, StoreId, Strategy, SubscriptionAction, Target,
+    Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -116,7 +117,7 @@ tagged! {
         21 => pub own_only: bool,
         /// The category, supplier, attributes and cost that a put of a catalog entry changes.
         22 => pub item_details: Option<Box<ItemDetails>>,
-        /// Whether a transfer between stores only reserves its units, until [`Action::ShipRequest`] ships them.
+        /// Whether a transfer between stores only reserves its units, until [`crate::Action::ShipRequest`] ships them.
         23 => pub requested: bool,
         /// If set, the setting [`crate::Retention::require_known_stores`] from now on.
         24 => pub require_known_stores: Option<bool>,
@@ -343,8 +344,8 @@ impl Command {
             }
             Self::RetireSku { .. } | Self::ReactivateSku { .. } => tagged.undoable,
             Self::Stocktake { .. } => self.takes_only_tagged_options() && tagged.blind,
-            Self::Action(action) if !matches!(**action, Action::Merge(_) | Action::SetStopSale { .. }) => {
-                self.takes_only_tagged_options() && tagged.if_record_version.is_some()
+            Self::Action(action) if matches!(action.accepts(), Accepts::RecordVersion) => {
+                tagged.if_record_version.is_some()
             }
             Self::DeleteGroup { .. } => tagged.if_record_version.is_some(),
             _ => self.takes_only_tagged_options(),
@@ -354,16 +355,7 @@ impl Command {
     /// Whether the command accepts tagged options but no others. [`Self::with_options`] drops the rest.
     const fn takes_only_tagged_options(&self) -> bool {
         if let Self::Action(action) = self {
-            return matches!(
-                **action,
-                Action::Merge(_)
-                    | Action::SetStopSale { .. }
-                    | Action::SetLaunch { .. }
-                    | Action::EndLaunch { .. }
-                    | Action::PutStore { .. }
-                    | Action::DeleteStore { .. }
-                    | Action::SetScaleLabels { .. }
-            );
+            return matches!(action.accepts(), Accepts::RecordVersion | Accepts::TaggedOptions);
         }
         matches!(
             self,
