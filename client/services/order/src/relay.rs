@@ -213,7 +213,8 @@ async fn send_read(app: &App, headers: &HeaderMap, relay: &Relay) -> Result<Answ
     app.client.on_behalf(headers.get(AUTHORIZATION)).relay(relay).await.map_err(of_cluster)
 }
 
-fn with_query(path: &str, query: Option<&str>) -> String {
+/// `path` with the caller's query string, which the cluster validates.
+pub fn with_query(path: &str, query: Option<&str>) -> String {
     query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"))
 }
 

@@ -1,6 +1,6 @@
 //! Handlers for `/catalog`: the names, barcodes and components of items.
 
-use axum::extract::{Path, RawPathParams, State};
+use axum::extract::{Path, RawPathParams, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{
@@ -249,10 +249,12 @@ async fn put(State(app): State<App>, path: RawPathParams, request: BufferedReque
 }
 
 /// The members of the body may be in the query instead.
-async fn delete(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
+async fn delete(State(app): State<App>, path: RawPathParams, request: Request) -> HandlerResult {
+    const PARAMETERS: &[&str] = &["correction", "ifVersion"];
     let write = &writes::DELETE_CATALOG_ITEM;
+    let request = BufferedRequest::read_with_query(&app, request, PARAMETERS).await?;
     let (item, mut body) = request.decode(write, path_ids(&path))?;
-    let params = parse_query(&request.parts.uri, &["correction", "ifVersion"])?;
+    let params = parse_query(&request.parts.uri, PARAMETERS)?;
     body.correction |= params.boolean("correction")?;
     body.if_version = params.number("ifVersion")?.or(body.if_version);
     let submission = keyed(body.into_command(item), write.route.label, &request.parts)?;

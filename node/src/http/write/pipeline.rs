@@ -24,7 +24,7 @@ use uuid::Uuid;
 
 use super::idempotency::{Aliases, Submission};
 use super::leader::{Attempt, catch_up_as_leader, on_leader, propose};
-use super::request::{BufferedRequest, MAX_BODY_BYTES};
+use super::request::BufferedRequest;
 use super::withheld::Withheld;
 use super::{
     admin, cost_dates, count_lookup, dead_letter_share, extreme_values, reserved_store, retention_floor,
@@ -42,7 +42,8 @@ pub async fn serve<I: PathIds, B: Body, R: Body>(
     ids: Result<I, Problem>,
     request: HttpRequest,
 ) -> HandlerResult {
-    let request = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let known: &[&str] = if write.route.versioned.is_some() { &["ifVersion"] } else { &[] };
+    let request = BufferedRequest::read_with_query(app, request, known).await?;
     let (submission, read) = {
         let (ids, body) = request.decode(write, ids)?;
         let read = write.read_response.map(|read| (read, ids.clone()));

@@ -55,6 +55,18 @@ impl BufferedRequest {
         Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
     }
 
+    /// Reads a body of up to [`MAX_BODY_BYTES`], for a route whose query may have only the `known` parameters.
+    ///
+    /// # Errors
+    /// As for [`Self::read`], or if the query has another parameter. It may be a condition that belongs in the body.
+    pub async fn read_with_query(app: &App, request: Request, known: &[&str]) -> Result<Self, Problem> {
+        let request = Self::read(app, request, MAX_BODY_BYTES).await?;
+        if request.parts.uri.query().is_some() {
+            parse_query(&request.parts.uri, known)?;
+        }
+        Ok(request)
+    }
+
     /// Decodes the body as JSON. An empty body is treated as `{}`.
     ///
     /// # Errors
@@ -161,12 +173,12 @@ impl BufferedRequest {
     }
 }
 
-/// As a handler's last argument, it reads a body of up to [`MAX_BODY_BYTES`].
+/// As a handler's last argument, it reads the request of a route without query parameters.
 impl FromRequest<App> for BufferedRequest {
     type Rejection = Response;
 
     async fn from_request(request: Request, app: &App) -> Result<Self, Response> {
-        Self::read(app, request, MAX_BODY_BYTES).await.map_err(|refused| problem(&refused))
+        Self::read_with_query(app, request, &[]).await.map_err(|refused| problem(&refused))
     }
 }
 

@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 
 use super::defaults::Defaults;
 use crate::app::App;
-use crate::relay::{BufferedRequest, forward_read, forward_redacted};
+use crate::relay::{BufferedRequest, forward_read, forward_redacted, with_query};
 
 /// The values of a path's parameters, in order.
 type Parameters = Result<Path<Vec<String>>, PathRejection>;
@@ -97,7 +97,7 @@ pub fn query(route: impl Route) -> Endpoint<App> {
 pub fn write<I: PathIds, B: Body, R>(write: &'static Write<I, B, R>, defaults: Defaults<B>) -> Endpoint<App> {
     let route = write.access();
     admitted(move |app, values, request| async move {
-        let method = request.method().clone();
+        let (method, uri) = (request.method().clone(), request.uri().clone());
         let mut request = BufferedRequest::read(&app, request).await?;
         let (ids, path) = parse::<I>(&route, &values)?;
         let mut body: B = request.json()?;
@@ -109,7 +109,7 @@ pub fn write<I: PathIds, B: Body, R>(write: &'static Write<I, B, R>, defaults: D
                 request.ensure_key();
             }
         }
-        request.forward_write(&app, method, path, &body, order).await
+        request.forward_write(&app, method, with_query(&path, uri.query()), &body, order).await
     })
 }
 

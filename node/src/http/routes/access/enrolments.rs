@@ -15,6 +15,7 @@ use uuid::Uuid;
 use super::keys::{SECRET_PREFIX, check_authentication_is_on, list_keys};
 use crate::auth::hash;
 use crate::http::App;
+use crate::http::read_path::parse_query;
 use crate::http::reply::outcome;
 use crate::http::write::idempotency::Submission;
 use crate::http::write::{BufferedRequest, execute};
@@ -36,6 +37,7 @@ pub fn routes() -> Routes<App> {
 }
 
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {
+    parse_query(request.uri(), &[])?;
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     check_authentication_is_on(&app)?;
     let body: NewEnrolment = buffered.json()?;
@@ -76,6 +78,7 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
 }
 
 async fn redeem(State(app): State<App>, request: Request) -> HandlerResult {
+    parse_query(request.uri(), &[])?;
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let body: Redemption = buffered.json()?;
     let digits = body.secret.strip_prefix(SECRET_PREFIX).unwrap_or_default();

@@ -1,9 +1,9 @@
 //! Handlers for the replicated settings (`/config`).
 
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
-use holdfast_api::{Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, settings};
+use holdfast_api::{ACCEPT_DATA_LOSS, Problem, RECEIPT_NOTICES, REQUIRE_KNOWN_STORES, Settings, settings};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Inventory, LOWEST_SERVED_VERSION, Setting};
@@ -28,7 +28,8 @@ async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &settings))
 }
 
-async fn configure(State(app): State<App>, buffered: BufferedRequest) -> HandlerResult {
+async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read_with_query(&app, request, &[ACCEPT_DATA_LOSS]).await?;
     let mut members: Members = buffered.json()?;
     let flags = (take_flag(&mut members, REQUIRE_KNOWN_STORES)?, take_flag(&mut members, RECEIPT_NOTICES)?);
     let settings: Settings = match flags {

@@ -61,6 +61,8 @@ async fn the_service_adds_a_default_ttl_and_relays_the_order_lifecycle() {
     let replaced = http.send(Method::PUT, &format!("{path}/lines"), &[], other).await.expect(200);
     assert_eq!(replaced.body["lines"][0]["reserved"], 3);
 
+    http.post(&format!("{path}/cancel?ifVersion=99"), json!({})).await.expect_problem(400, "malformed");
+
     // Payment notifications arrive twice, out of order, and with outcomes that contradict earlier ones.
     assert_eq!(pay(&http, &id, "p1", "FAILED").await.expect(200).body["status"], "PLACED");
     assert_eq!(pay(&http, &id, "p2", "SUCCEEDED").await.expect(200).body["status"], "PAID");

@@ -14,6 +14,10 @@ async fn a_write_with_an_unknown_parameter_changes_nothing() {
     let create = json!({"op": "createSku", "storeId": "S1", "itemId": "MUG", "available": 1});
     for (method, path, body) in [
         (Method::DELETE, "/catalog/MUG?ifversion=7", None),
+        (Method::PUT, "/catalog/MUG?ifVersion=7", Some(json!({"name": "Cup"}))),
+        (Method::POST, "/catalog/MUG/merge?ifVersion=7", Some(json!({"into": "CUP"}))),
+        (Method::POST, "/cluster/leader?dryRun=true", Some(json!({}))),
+        (Method::DELETE, "/inventory/S1/items/MUG?expectedVersion=7", None),
         (Method::PUT, "/config?dryRun=true", Some(json!({"maxHoldLines": 9}))),
         (Method::POST, "/batch?atomic=true", Some(json!({"commands": [create]}))),
     ] {
