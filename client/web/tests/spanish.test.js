@@ -15,7 +15,10 @@ test("no error code shows the cluster's English", () => {
 });
 
 test("the reasons and references that our programs write are translated", () => {
-  const sources = ["commands", "replay"].flatMap((folder) => filesIn(`cluster/model/src/${folder}`)).map(read).join("");
+  const sources = ["commands", "replay"]
+    .flatMap((folder) => filesIn(`cluster/model/src/${folder}`))
+    .map(read)
+    .join("");
   const written = [...sources.matchAll(/Reason::new\("([^"]+)"\)\.ok/g)].map(([, reason]) => reason);
   assert.ok(written.length > 2);
   for (const reason of [...written, "undo of RUN-1", "A was merged into B"]) assert.notEqual(reasonText(reason), reason);
