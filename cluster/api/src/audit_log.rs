@@ -10,7 +10,7 @@ use crate::Problem;
 /// The most ids in one field of a line. Log collectors cut lines of more than about 16 KiB.
 pub const MAX_IDS_PER_LINE: usize = 100;
 
-/// What one command changes.
+/// One command's change, as the audit log records it.
 pub struct Change {
     /// The key, item, group, store or order.
     pub subject: Option<String>,

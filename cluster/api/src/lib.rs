@@ -38,7 +38,6 @@ pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERS
 pub use batch::*;
 pub use catalog::*;
 pub use cluster::*;
-#[doc(hidden)]
 pub use holds::*;
 pub use ledger::*;
 pub use orders::*;

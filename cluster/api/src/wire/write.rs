@@ -15,7 +15,7 @@ use crate::problem::ErrorCode;
 
 /// A write route whose path has the ids `I`, whose request body is `B`, and whose response body is `R`.
 pub struct Write<I, B, R> {
-    /// What does not depend on the types.
+    /// The untyped part of the declaration.
     pub route: WriteRoute,
     /// Builds the command. An error is the detail of a 400 response.
     pub command: fn(B, I) -> Result<Command, String>,
@@ -52,7 +52,7 @@ pub trait Schema {}
 #[cfg(not(feature = "openapi"))]
 impl<T> Schema for T {}
 
-/// What a route expects as its body. An empty body is read as `{}`, unless an array is expected.
+/// The request body that a route expects. An empty body is read as `{}`, unless an array is expected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BodyRule {
     /// An object.
@@ -77,7 +77,7 @@ pub struct WriteRoute {
     pub access: Access,
     /// The scope of the route's idempotency keys. It is hashed into stored keys, so it must never change.
     pub label: &'static str,
-    /// What the route expects as its body.
+    /// The expected request body.
     pub body: BodyRule,
     /// Whether a success has status 201, unless it is a replay.
     pub creates: bool,
@@ -89,7 +89,7 @@ pub struct WriteRoute {
     pub(crate) text: Text,
 }
 
-/// What only the OpenAPI document needs.
+/// A route's descriptions in the OpenAPI document.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "openapi"), allow(dead_code))]
 pub struct Text {

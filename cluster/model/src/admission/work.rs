@@ -79,7 +79,7 @@ impl Work {
 /// The sizes from which a command estimates its work, in `Handler::work`.
 pub struct Scale<'a> {
     pub admission: &'a Admission<'a>,
-    /// What the command's lines expand to.
+    /// The command's lines, with kits and groups expanded.
     pub lines: &'a Expansion,
     /// The hold or order that it acts on, and how large that may be by then.
     pub record: Option<ArchiveId>,
