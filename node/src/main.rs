@@ -35,6 +35,7 @@ const DATA_FILES: &[&str] = &[
     "archive-index",
     "*.damaged-*",
     "summaries",
+    "books",
     "services.json",
     "last-backup",
     "last-full-backup",

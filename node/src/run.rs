@@ -97,6 +97,7 @@ async fn run_until_stopped(config: Config) -> Outcome {
     holdfast_task::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     holdfast_task::spawn(watch_for_keys(service.clone()));
     holdfast_task::spawn(crate::http::post_stocktakes(service.clone()));
+    holdfast_task::spawn(crate::http::close_periods(service.clone()));
     holdfast_task::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let checked = service.clone();
     holdfast_task::spawn(async move {

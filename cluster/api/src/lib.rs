@@ -17,6 +17,7 @@ mod limited_roles;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod orders;
+mod periods;
 mod problem;
 mod registry;
 pub mod routes;
@@ -41,6 +42,7 @@ pub use cluster::*;
 pub use holds::*;
 pub use ledger::*;
 pub use orders::*;
+pub use periods::*;
 pub use problem::*;
 pub use registry::*;
 pub use stock::*;

@@ -23,6 +23,7 @@ pub use crate::ledger::routes::{
 };
 pub use crate::ledger::run_change::RunChangeRoute;
 pub use crate::orders::routes::OrderRoute;
+pub use crate::periods::routes::PeriodRoute;
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
 pub use crate::stocktakes::routes::StocktakeRoute;
@@ -53,6 +54,7 @@ pub static NODE: LazyLock<Vec<Access>> = LazyLock::new(|| {
         RunChangeRoute::DEFINITIONS,
         ReportRoute::DEFINITIONS,
         StockReportRoute::DEFINITIONS,
+        PeriodRoute::DEFINITIONS,
         CountListRoute::DEFINITIONS,
         FeedRoute::DEFINITIONS,
         SettingsRoute::DEFINITIONS,

@@ -6,6 +6,7 @@ pub use crate::cluster::writes::*;
 pub use crate::holds::writes::*;
 pub use crate::ledger::writes::*;
 pub use crate::orders::writes::*;
+pub use crate::periods::writes::*;
 pub use crate::registry::writes::*;
 pub use crate::stock::writes::*;
 pub use crate::stocktakes::writes::*;
@@ -29,6 +30,7 @@ pub fn all(visitor: &mut impl Visitor) {
     heartbeats(visitor);
     stores(visitor);
     stocktakes(visitor);
+    periods(visitor);
     retention(visitor);
     keys(visitor);
 }

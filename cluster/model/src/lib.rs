@@ -100,8 +100,9 @@ pub use types::stores::agreement::{
 };
 pub use types::stores::catalog::{
     CatalogItem, CatalogRefusal, ItemDetails, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS,
-    MAX_ITEM_PARTS, StopSale, TaggedItem,
+    MAX_ITEM_PARTS, StopSale, TaggedItem, UNIT_CONVERSION, UnitConversion,
 };
+pub use types::stores::costs::DatedCost;
 pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
 pub use types::stores::item_patch::ItemPatch;
@@ -110,6 +111,10 @@ pub use types::stores::letter::{
     CauseCode, CauseCodeError, DroppedNotices, LetterCause, LetterKind, LetterRoom, LetterSummary, letter_id,
 };
 pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergePreview, MergeRefusal};
+pub use types::stores::period::{
+    Books, MAX_PERIOD_PART, Period, PeriodAction, PeriodBounds, PeriodRefusal, PeriodStage, PeriodStep,
+    StoreTotals,
+};
 pub use types::stores::record::{MAX_STORE_RECORDS, StayReason, StoreChange, StoreRecord, TradingState};
 pub use types::stores::reporter::{Reported, Reporter};
 pub use types::stores::stocktake::{
@@ -126,6 +131,7 @@ pub use types::values::api_key::{
 };
 pub use types::values::caps::Caps;
 pub use types::values::config::{Config, ConfigChange, Retention, Setting, USUAL_TTL_MS};
+pub use types::values::cost::Cost;
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
     Actor, Code, CounterId, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,

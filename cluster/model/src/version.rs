@@ -217,4 +217,12 @@ rules! {
     shipments_dated: 11,
     /// The movement of a receipt has the reference of its transfer, unless it states another.
     receipts_have_references: 11,
+    /// Goods that turn up after their transfer was closed take its shortfall back, and a transfer's excess is marked as no purchase.
+    lost_goods_turn_up: 11,
+    /// Uncounted rows are counted as empty at a stocktake's first tally, if that precedes its opening.
+    zeroing_follows_tallies: 11,
+    /// An agreement stores in UTC when it was recorded.
+    fixed_agreement_times: 11,
+    /// A dated cost keeps the later ones, and neither a new unit nor a merge changes the value of an item's past.
+    past_values_kept: 11,
 }

@@ -103,6 +103,20 @@ impl CountLog {
         self.pass_on(position, withdrawn.difference.saturating_add(qty), book)
     }
 
+    /// Makes the late count `seq` take effect at its own time, and takes its difference from the next count. `surplus` is the
+    /// counted units, plus the goods that have moved since, less the current balance.
+    pub(crate) fn place(&mut self, seq: u64, surplus: i64, mut book: impl FnMut(&Count, i64)) {
+        let Some(position) = self.0.iter().position(|count| count.seq == seq) else { return };
+        let Some((late, later)) = self.0[position..].split_first_mut() else { return };
+        if later.iter().any(|count| !count.is_superseded) {
+            let difference = later.iter().fold(surplus, |sum, count| sum.saturating_add(count.difference));
+            book(late, -1);
+            (late.difference, late.is_superseded) = (difference, false);
+            book(late, 1);
+            self.pass_on(position + 1, difference.saturating_neg(), book);
+        }
+    }
+
     /// Adds `units` to the first count in effect from `position` on, or else to the latest, on which the balance then rests.
     fn pass_on(&mut self, position: usize, units: i64, mut book: impl FnMut(&Count, i64)) -> i64 {
         let next = (position..self.0.len()).find(|&next| !self.0[next].is_superseded);

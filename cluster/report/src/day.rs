@@ -28,13 +28,13 @@ impl Day {
     /// Parses a date such as `2026-11-24`.
     #[must_use]
     pub fn parse(date: &str) -> Option<Self> {
-        time::parse(&format!("{date}T00:00:00Z")).map(Self::of)
+        time::parse_date(date).map(Self)
     }
 }
 
 impl fmt::Display for Day {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(time::rfc3339(self.start()).split('T').next().unwrap_or_default())
+        f.write_str(&time::date(self.0))
     }
 }
 

@@ -2,18 +2,16 @@
 //! stock by its movements. The node feeds it the ledger for `GET /report`, and the simulation of promises checks it against
 //! simulated shelves. It does no I/O.
 
+pub mod books;
 pub mod count_list;
 mod count_log;
 mod day;
-mod item_books;
-mod item_flow;
 mod losses;
-mod opening;
 mod promises;
 mod row_chain;
+mod row_counts;
 mod shortages;
 mod store_day;
-mod store_flow;
 #[cfg(test)]
 mod tests;
 mod totals;
@@ -27,12 +25,10 @@ use holdfast_model::{Movement, MovementKind, Record, Seq, StoreId};
 
 pub use crate::count_log::{Count, CountLog};
 pub use crate::day::Day;
-pub use crate::item_books::ItemPeriod;
 use crate::losses::Losses;
 pub use crate::promises::PromisedLines;
 use crate::promises::Promises;
 pub use crate::store_day::StoreDay;
-pub use crate::store_flow::StoreFlow;
 pub use crate::totals::ReportBuilder;
 use crate::totals::Totals;
 pub use crate::zone::Zone;
@@ -47,6 +43,16 @@ pub trait Lookup {
     /// Whether an item is weighed or measured.
     fn is_measured(&self, _item: &holdfast_model::ItemId) -> bool {
         false
+    }
+
+    /// An item's conversion from whole numbers to a unit, if it has had one.
+    fn conversion(&self, _item: &holdfast_model::ItemId) -> Option<holdfast_model::UnitConversion> {
+        None
+    }
+
+    /// The time of the oldest record, if earlier ones are trimmed.
+    fn trimmed_until(&self) -> Option<holdfast_model::UtcMillis> {
+        None
     }
 
     /// An order as [`Summary::take_changes`] has last returned it.

@@ -10,18 +10,18 @@ use holdfast_model::{Amount, CatalogItem, Currency, ItemId, UtcMillis};
 /// The most items that a report lists.
 const MAX_LISTED_ITEMS: usize = 50;
 
-/// Returns the entry of an item, or of the one that it was merged into.
+/// Returns an item's [`crate::books::valued_entry`].
 pub type CatalogLookup<'a> = &'a dyn Fn(&ItemId) -> CatalogItem;
 
 pub fn money(amount_minor: i64, currency: Currency) -> Money {
     Money::of(amount_minor, Amount::new(1, currency).expect("1 is a valid amount"), None)
 }
 
-/// Takes an item's main value out of its `values` by currency: that in the currency of its `cost`, or else the first.
-pub fn split(mut values: Vec<Money>, cost: Option<Amount>) -> (Option<Money>, Vec<Money>) {
-    let position = values.iter().position(|value| Some(value.currency) == cost.map(Amount::currency));
+/// Takes an item's main value out of its `values` by currency: that in the `currency` of its cost, or else the first.
+pub fn split(mut values: Vec<Money>, currency: Option<Currency>) -> (Option<Money>, Vec<Money>) {
+    let position = values.iter().position(|value| Some(value.currency) == currency);
     let main = (!values.is_empty()).then(|| values.remove(position.unwrap_or(0)));
-    (main.or_else(|| Some(money(0, cost?.currency()))), values)
+    (main.or_else(|| Some(money(0, currency?))), values)
 }
 
 /// The losses of one day, store, reason or item.
@@ -73,14 +73,17 @@ impl<'a> Valuation<'a> {
         Self { lookup, entries: HashMap::new(), by_item: BTreeMap::new(), found: LossTotals::default() }
     }
 
-    fn value(&mut self, item: &ItemId, at: UtcMillis, qty: i64) -> Option<Money> {
+    /// Returns the units in the item's current unit, and their value.
+    fn value(&mut self, item: &ItemId, at: UtcMillis, qty: i64) -> (i64, Option<Money>) {
         let entry = self.entries.entry(item.clone()).or_insert_with(|| (self.lookup)(item));
-        Some(Money::of(qty, entry.tagged.cost_at(at)?, entry.tagged.unit.as_ref()))
+        let conversion = entry.tagged.conversion.filter(|conversion| at <= conversion.at);
+        let qty = qty.saturating_mul(conversion.map_or(1, |conversion| conversion.factor.cast_signed()));
+        (qty, entry.tagged.cost_at(at).map(|cost| Money::of(qty, cost, entry.tagged.unit.as_ref())))
     }
 
     /// Adds a loss to its item, and returns it for the other totals.
     pub fn lose(&mut self, item: &ItemId, at: UtcMillis, qty: i64) -> Loss<'_> {
-        let value = self.value(item, at, qty);
+        let (qty, value) = self.value(item, at, qty);
         let entry = &self.entries[item];
         let (units, total, lacks_cost) = self.by_item.entry(entry.item.clone()).or_default();
         *lacks_cost |= value.is_none();
@@ -90,7 +93,7 @@ impl<'a> Valuation<'a> {
     }
 
     pub fn find(&mut self, item: &ItemId, at: UtcMillis, qty: i64) {
-        let value = self.value(item, at, qty);
+        let (qty, value) = self.value(item, at, qty);
         self.found.add(&Loss { entry: &self.entries[item], qty, value });
     }
 
@@ -105,7 +108,8 @@ impl<'a> Valuation<'a> {
         let without_cost = lost.clone().filter(|(_, (.., lacks_cost))| *lacks_cost).count() as u64;
         let mut items = Vec::from_iter(lost.map(|(item, (qty, total, lacks_cost))| {
             let entry = self.entries.get(item).cloned().unwrap_or_else(|| (self.lookup)(item));
-            let (value, others) = split(total.to_vec(), entry.tagged.cost.filter(|_| !lacks_cost));
+            let (value, others) =
+                split(total.to_vec(), entry.tagged.cost.filter(|_| !lacks_cost).map(Amount::currency));
             let mut line = LostItem::new(entry, *qty, value);
             line.other_values = others;
             line

@@ -71,13 +71,13 @@ impl LedgerSummary {
             open.read_towards(ledger, (last, began))?;
             let unsaved = open.journals.get(store);
             let last_entry = unsaved.map_or_else(|| open.store.last_entry(store), |unsaved| Ok(unsaved.last));
-            let version = (last_entry.map_err(SummaryError::Storage)?, now.0 / CACHE_MS);
+            let version = (last_entry?, now.0 / CACHE_MS);
             if let Some((.., list)) =
                 self.count_lists.lock().iter().find(|it| it.1 == version && it.0 == query)
             {
                 return Ok((open.position.through, version, Ok(list.clone())));
             }
-            let mut unfolded = open.store.unfolded(store, drop).map_err(SummaryError::Storage)?;
+            let mut unfolded = open.store.unfolded(store, drop)?;
             if let Some(unsaved) = unsaved {
                 unfolded.append(unsaved);
             }
@@ -86,7 +86,7 @@ impl LedgerSummary {
         let mut list = match cached {
             Ok(list) => list,
             Err(unfolded) => {
-                let list = query.rank(&unfolded.fold(now).map_err(SummaryError::Storage)?, now);
+                let list = query.rank(&unfolded.fold(now)?, now);
                 let mut cache = self.count_lists.lock();
                 cache.retain(|it| it.0.store != query.store || it.1 == version);
                 cache.push_back((query, version, list.clone()));

@@ -3,16 +3,17 @@
 //! The ledger's follower reads each new record into a [`Summary`], and every few minutes adds that to the [`SummaryStore`]. A report reads
 //! its stores' days from there, and adds what is still in memory. A summary that is lost or corrupt is built again from the ledger.
 //!
-//! The follower also appends the movements that matter for counts to their stores' [journals](journal).
+//! The follower also appends the movements that matter for counts to their stores' [journals](journal), and keeps the [books].
 
+mod books;
 mod count_list;
 mod journal;
+mod source;
 mod store;
 #[cfg(test)]
 mod tests;
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -21,15 +22,19 @@ use std::{fmt, io};
 
 use holdfast_api::Report;
 use holdfast_api::time::rfc3339;
-use holdfast_model::{CatalogItem, ItemId, Movement, OrderId, Record, Seq, StoreId, UtcMillis};
+use holdfast_model::{ItemId, Movement, Record, Seq, StoreId};
+use holdfast_replica::LedgerError;
 use holdfast_replica::storage::block_log::is_corrupt;
-use holdfast_replica::{LedgerError, Replica, SLICE_RECORDS};
+use holdfast_report::books::valued_entry;
 use holdfast_report::count_list::Entry;
-use holdfast_report::{Day, Lookup, ReportBuilder, Summary, Zone};
+use holdfast_report::{Day, ReportBuilder, Summary, Zone};
 use parking_lot::Mutex;
 
+pub use self::books::{NodeBooks, ROWS_PER_READ, check_not_trimmed};
 pub use self::count_list::CountListQuery;
 use self::journal::Unsaved;
+pub use self::source::LedgerSource;
+use self::source::{LocalLookup, next_records, time_of};
 use self::store::{Position, SummaryStore};
 
 /// How far a report may reach back. Older days are deleted.
@@ -53,75 +58,29 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(300);
 /// The subdirectory of the data directory. It can be deleted while the node is stopped.
 const SUMMARIES_DIR: &str = "summaries";
 
-/// The ledger as the summary reads it.
-pub trait LedgerSource {
-    /// Identifies the ledger's history, once the node belongs to a cluster.
-    fn epoch(&self) -> Option<String>;
-    /// The records that can be read.
-    fn seqs(&self) -> RangeInclusive<Seq>;
-    fn records(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError>;
-    fn backorder_limit(&self, movement: &Movement) -> u64;
-    /// The entry of an item, or of the one that it was merged into. It is blank if the catalog has none.
-    fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
-        CatalogItem::new(item.clone())
-    }
-    /// The weighed or measured items that `records` move.
-    fn measured_items(&self, _records: &[Record]) -> HashSet<ItemId> {
-        HashSet::new()
-    }
-    /// The cluster's current time in UTC.
-    fn now(&self) -> UtcMillis;
-}
-
-impl LedgerSource for Replica {
-    fn epoch(&self) -> Option<String> {
-        Self::epoch(self)
-    }
-
-    fn seqs(&self) -> RangeInclusive<Seq> {
-        self.ledger_start().max(Seq(1))..=self.applied_seq()
-    }
-
-    fn records(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
-        self.movements(after, limit)
-    }
-
-    fn backorder_limit(&self, movement: &Movement) -> u64 {
-        let row = self.read(|inventory| inventory.row(&movement.store, &movement.item));
-        row.map_or(0, |row| row.policy.backorder_limit)
-    }
-
-    fn catalog_entry(&self, item: &ItemId) -> CatalogItem {
-        self.read(|inventory| holdfast_api::entry_or_blank(inventory, item))
-    }
-
-    fn measured_items(&self, records: &[Record]) -> HashSet<ItemId> {
-        let moved = records.iter().filter_map(Record::movement).filter(|it| it.goods_moved().abs() > 1);
-        self.read(|inventory| {
-            moved
-                .filter(|it| inventory.item_tags(&it.item).unit.is_some())
-                .map(|it| it.item.clone())
-                .collect()
-        })
-    }
-
-    fn now(&self) -> UtcMillis {
-        let offset_ms = self.read(holdfast_model::Inventory::utc_offset_ms);
-        self.cluster_time().to_utc(offset_ms.unwrap_or_default())
-    }
-}
-
 #[derive(Debug)]
 pub enum SummaryError {
     Ledger(LedgerError),
     Storage(io::Error),
 }
 
+impl From<LedgerError> for SummaryError {
+    fn from(error: LedgerError) -> Self {
+        Self::Ledger(error)
+    }
+}
+
+impl From<io::Error> for SummaryError {
+    fn from(error: io::Error) -> Self {
+        Self::Storage(error)
+    }
+}
+
 impl fmt::Display for SummaryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ledger(error) => error.fmt(f),
-            Self::Storage(error) => write!(f, "the directory {SUMMARIES_DIR}: {error}"),
+            Self::Storage(error) => write!(f, "the directories {SUMMARIES_DIR} and books: {error}"),
         }
     }
 }
@@ -140,6 +99,7 @@ pub struct LedgerSummary {
     dir: PathBuf,
     state: Mutex<State>,
     count_lists: Mutex<count_list::Cache>,
+    pub books: NodeBooks,
 }
 
 #[derive(Default)]
@@ -164,7 +124,12 @@ struct OpenSummary {
 
 impl LedgerSummary {
     pub fn new(data_dir: &Path) -> Self {
-        Self { dir: data_dir.join(SUMMARIES_DIR), state: Mutex::default(), count_lists: Mutex::default() }
+        Self {
+            dir: data_dir.join(SUMMARIES_DIR),
+            state: Mutex::default(),
+            count_lists: Mutex::default(),
+            books: NodeBooks::new(data_dir),
+        }
     }
 
     /// Reads towards the record `last` for a request that `began` then, so that queued requests share one time limit.
@@ -184,7 +149,7 @@ impl LedgerSummary {
     pub fn save(&self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
         let open = &mut self.state.lock().open;
         let saved = open.as_mut().map_or(Ok(()), |open| open.save(ledger));
-        saved.inspect_err(|_| *open = None)
+        saved.inspect_err(|_| *open = None).and(self.books.save(ledger))
     }
 
     /// Adds the next slice of records, and returns them. There are none once it has caught up.
@@ -192,7 +157,9 @@ impl LedgerSummary {
         if ledger.epoch().is_none() || ledger.seqs().is_empty() {
             return Ok(Vec::new());
         }
-        match self.with_open(ledger, |open| open.fold_next(ledger).and_then(|()| open.read_next(ledger))) {
+        let read =
+            self.with_open(ledger, |open| open.fold_next(ledger).and_then(|()| open.read_next(ledger)));
+        match read.and_then(|read| self.books.advance(ledger, read)) {
             // The node reports the gap itself.
             Err(SummaryError::Ledger(LedgerError::Rebuilding { .. })) => Ok(Vec::new()),
             result => result.map_err(|error| io::Error::other(error.to_string())),
@@ -222,7 +189,7 @@ impl LedgerSummary {
         match attempt() {
             Err(SummaryError::Storage(error)) if is_corrupt(&error) => {
                 tracing::warn!(%error, dir = %self.dir.display(), "the summaries are corrupt, and are rebuilt from the ledger");
-                SummaryStore::delete(&self.dir).map_err(SummaryError::Storage)?;
+                SummaryStore::delete(&self.dir)?;
                 attempt()
             }
             result => result,
@@ -242,19 +209,18 @@ impl State {
             }
             SummaryStore::open(dir, &epoch).map(Arc::new)
         };
-        let store = self.store.take().map_or_else(open_store, Ok).map_err(SummaryError::Storage)?;
+        let store = self.store.take().map_or_else(open_store, Ok)?;
         OpenSummary::resume(self.store.insert(store).clone(), ledger)
     }
 }
 
 impl OpenSummary {
     fn resume(store: Arc<SummaryStore>, ledger: &impl LedgerSource) -> Result<Self, SummaryError> {
-        let position = match store.position().map_err(SummaryError::Storage)? {
+        let position = match store.position()? {
             Some(position) => position,
-            None => starting_position(ledger).map_err(SummaryError::Ledger)?,
+            None => starting_position(ledger)?,
         };
-        let unsaved =
-            Summary::resume(&position.pending).ok_or_else(store::corrupt).map_err(SummaryError::Storage)?;
+        let unsaved = Summary::resume(&position.pending).ok_or_else(store::corrupt)?;
         let (journals, to_fold) = Default::default();
         Ok(Self { store, unsaved, journals, to_fold, saved: (position.through, Instant::now()), position })
     }
@@ -276,35 +242,18 @@ impl OpenSummary {
     /// Folds a few journals. Many stores become due at the same save, and folding all at once would keep requests waiting.
     fn fold_next(&mut self, ledger: &impl LedgerSource) -> Result<(), SummaryError> {
         let due = self.to_fold.take().map_or_else(|| self.store.due_journals(), Ok);
-        let (due, began) = (self.to_fold.insert(due.map_err(SummaryError::Storage)?), Instant::now());
+        let (due, began) = (self.to_fold.insert(due?), Instant::now());
         while began.elapsed() < FOLD_BUDGET
             && let Some(store) = due.pop()
         {
-            self.store.fold(&store, ledger.now()).map_err(SummaryError::Storage)?;
+            self.store.fold(&store, ledger.now())?;
         }
         Ok(())
     }
 
     fn read_next(&mut self, ledger: &impl LedgerSource) -> Result<Vec<Record>, SummaryError> {
-        let seqs = ledger.seqs();
-        if self.position.through.next() < *seqs.start() {
-            self.position.trimmed_until = Some(time_of(ledger, *seqs.start()).map_err(SummaryError::Ledger)?);
-            self.position.through = Seq(seqs.start().0 - 1);
-        }
-        // The ledger can have records that are not applied yet.
-        let count = seqs.end().0.saturating_sub(self.position.through.0).min(SLICE_RECORDS) as usize;
-        let records = ledger.records(self.position.through, count).map_err(SummaryError::Ledger)?;
-        if records.len() < count {
-            let text = format!("the records after {} are missing", self.position.through);
-            return Err(SummaryError::Ledger(LedgerError::Damaged(text)));
-        }
-        let lookup = LocalLookup {
-            ledger,
-            records: &records,
-            store: &self.store,
-            measured: OnceCell::new(),
-            failure: RefCell::default(),
-        };
+        let records = next_records(ledger, &mut self.position.through, &mut self.position.trimmed_until)?;
+        let lookup = LocalLookup::new(ledger, &records, Some(&self.store));
         for record in &records {
             self.unsaved.add(record, &lookup);
             let mut append = |movement: &Movement| {
@@ -318,7 +267,7 @@ impl OpenSummary {
             }
             self.position.through = record.seq();
         }
-        lookup.failure.into_inner().map_or(Ok(()), Err)?;
+        lookup.finish()?;
         let (saved_through, saved_at) = self.saved;
         if self.position.through.0 - saved_through.0 >= SAVE_RECORDS || saved_at.elapsed() >= SAVE_INTERVAL {
             self.save(ledger)?;
@@ -330,13 +279,13 @@ impl OpenSummary {
         if self.position.through > self.saved.0 {
             let mut batch = sled::Batch::default();
             for (store, unsaved) in std::mem::take(&mut self.journals) {
-                self.store.append(&mut batch, &store, &unsaved).map_err(SummaryError::Storage)?;
+                self.store.append(&mut batch, &store, &unsaved)?;
             }
             self.to_fold = None;
             let changes = self.unsaved.take_changes();
             self.position.pending = self.unsaved.pending();
             let oldest = Day(Day::of(ledger.now()).0 - MAX_AGE_DAYS - LEAD_DAYS);
-            self.store.save(batch, changes, &self.position, oldest).map_err(SummaryError::Storage)?;
+            self.store.save(batch, changes, &self.position, oldest)?;
         }
         self.saved = (self.position.through, Instant::now());
         Ok(())
@@ -349,7 +298,7 @@ impl OpenSummary {
         last: Seq,
     ) -> Result<Report, SummaryError> {
         let catalog = |item: &ItemId| {
-            let mut entry = ledger.catalog_entry(item);
+            let mut entry = ledger.with_state(|inventory| valued_entry(inventory, item));
             if !query.shows_costs {
                 entry.tagged.hide_costs();
             }
@@ -359,7 +308,7 @@ impl OpenSummary {
         let (days, stores) = (builder.utc_days(), query.stores.as_deref());
         let read =
             self.store.visit_days(stores, days, |store, day, figures| builder.add(store, day, figures));
-        read.map_err(SummaryError::Storage)?;
+        read?;
         self.unsaved.add_to(&mut builder, stores);
         let (mut report, through) = (builder.finish(), self.position.through);
         report.items_without_cost.take_if(|_| !query.shows_costs);
@@ -370,11 +319,6 @@ impl OpenSummary {
         report.ledger_starts_at = trimmed_until.map(rfc3339);
         Ok(report)
     }
-}
-
-/// The commit time of a record, or the current time if it does not exist yet.
-fn time_of(ledger: &impl LedgerSource, seq: Seq) -> Result<UtcMillis, LedgerError> {
-    Ok(ledger.records(Seq(seq.0 - 1), 1)?.first().map_or_else(|| ledger.now(), Record::at_utc))
 }
 
 /// Finds the first record that a report can need.
@@ -392,47 +336,4 @@ fn starting_position(ledger: &impl LedgerSource) -> Result<Position, LedgerError
     // If that is the ledger's first record, the first read notes whether older ones are trimmed.
     let through = if low == seqs.start().0 { Seq(0) } else { Seq(low - 1) };
     Ok(Position { through, trimmed_until: None, pending: Summary::default().pending() })
-}
-
-struct LocalLookup<'a, L> {
-    ledger: &'a L,
-    /// The records that are being added. Most look-ups are for a neighbour.
-    records: &'a [Record],
-    store: &'a SummaryStore,
-    /// Read for all of `records` at once, to take the state's lock only once.
-    measured: OnceCell<HashSet<ItemId>>,
-    /// Why a look-up has returned nothing although there may be something. The figures are then wrong.
-    failure: RefCell<Option<SummaryError>>,
-}
-
-impl<L: LedgerSource> Lookup for LocalLookup<'_, L> {
-    fn movement(&self, seq: Seq) -> Option<Movement> {
-        if let Ok(position) = self.records.binary_search_by_key(&seq, Record::seq) {
-            return self.records[position].movement().cloned();
-        }
-        match self.ledger.records(Seq(seq.0.checked_sub(1)?), 1) {
-            Ok(mut records) => records.pop()?.into_movement(),
-            Err(LedgerError::Compacted { .. }) => None,
-            Err(error) => {
-                self.failure.replace(Some(SummaryError::Ledger(error)));
-                None
-            }
-        }
-    }
-
-    fn backorder_limit(&self, movement: &Movement) -> u64 {
-        self.ledger.backorder_limit(movement)
-    }
-
-    fn is_measured(&self, item: &ItemId) -> bool {
-        self.measured.get_or_init(|| self.ledger.measured_items(self.records)).contains(item)
-    }
-
-    fn saved_order(&self, order: OrderId) -> Option<holdfast_report::PromisedLines> {
-        let found = self.store.order(order);
-        found.unwrap_or_else(|error| {
-            self.failure.replace(Some(SummaryError::Storage(error)));
-            None
-        })
-    }
 }

@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// Part of the directory's name. A release that computes or encodes the figures differently raises it, and so rebuilds them.
-const FORMAT: u32 = 3;
+const FORMAT: u32 = 4;
 
 /// sled accounts for a page by its encoded size, and takes a few times this much memory.
 const CACHE_BYTES: u64 = 2 << 20;
@@ -91,11 +91,12 @@ fn order_key(order: OrderId) -> Vec<u8> {
 }
 
 impl SummaryStore {
-    /// Keeps the summaries of release 0.5, which lack the count lists' evidence, the sales and the exact times of losses. A trimmed
-    /// ledger could not rebuild their days.
+    /// Keeps the summaries of an earlier release, because a trimmed ledger could not rebuild their days. Those of 0.6 leave late counts
+    /// out, and those of 0.5 also lack the count lists' evidence, the sales and the exact times of losses.
     pub fn adopt_previous(root: &Path, epoch: &str) -> io::Result<()> {
-        let (previous, current) = (root.join(format!("{epoch}-2")), root.join(format!("{epoch}-{FORMAT}")));
-        if previous.is_dir() && !current.exists() { fs::rename(previous, current) } else { Ok(()) }
+        let [current, previous @ ..] = [FORMAT, 3, 2].map(|format| root.join(format!("{epoch}-{format}")));
+        let previous = previous.into_iter().find(|dir| dir.is_dir() && !current.exists());
+        previous.map_or(Ok(()), |previous| fs::rename(previous, current))
     }
 
     /// Opens the summaries of the cluster with this `epoch`, and deletes all others.

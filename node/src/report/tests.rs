@@ -2,7 +2,9 @@
 
 use std::cell::Cell;
 
-use holdfast_model::{ClusterTime, Command, Entry, Inventory, MODEL_VERSION, Request};
+use holdfast_model::{ClusterTime, Command, Entry, Inventory, MODEL_VERSION, Request, UtcMillis};
+use holdfast_report::Lookup;
+use holdfast_report::books::Averages;
 use serde_json::{Value, json};
 
 use super::*;
@@ -37,8 +39,8 @@ impl LedgerSource for Chain {
         Ok(records)
     }
 
-    fn backorder_limit(&self, _: &Movement) -> u64 {
-        0
+    fn with_state<T>(&self, read: impl FnOnce(&Inventory) -> T) -> T {
+        read(&self.inventory)
     }
 
     fn now(&self) -> UtcMillis {
@@ -182,6 +184,55 @@ fn a_report_after_a_clean_stop_reads_no_ledger_record() {
     chain.reads.set(0);
     assert_eq!(chain.reported(&LedgerSummary::new(dir.path()), &query), chain.expected(&query));
     assert_eq!(chain.reads.get(), 0);
+}
+
+#[test]
+fn the_books_are_the_same_through_saves_crashes_and_corruption() {
+    let (mut chain, dir) = (Chain::new(2), tempfile::tempdir().unwrap());
+    let mut summary = LedgerSummary::new(dir.path());
+    let figures = |summary: &LedgerSummary, chain: &Chain, day: i64| {
+        let query = Zone::UTC.times_of(Day(20_815 + day)..=Day(20_815 + day + 9)).into();
+        let (store, deadline) = (StoreId::new("S1").unwrap(), Instant::now() + Duration::from_secs(60));
+        summary
+            .books
+            .rows(chain, (&store, &query), &mut Averages::default(), deadline)
+            .map(|rows| rows[0].figures)
+    };
+    for day in 0..60 {
+        chain.trade(2);
+        let sold_at = rfc3339(UtcMillis(FIRST_MIDNIGHT + day * 10_000_000));
+        chain.send(&json!({"op": "sale", "storeId": "S1", "itemId": "mug", "qty": 3, "occurredAt": sold_at}));
+        while !summary.advance(&chain).unwrap().is_empty() {}
+        if day % 5 > 1 {
+            summary.save(&chain).unwrap();
+            (0..2).for_each(|_| _ = summary.advance(&chain).unwrap());
+        }
+        if day % 7 == 0 {
+            summary = LedgerSummary::new(dir.path());
+        }
+    }
+    // Books that are never saved have no condensed blocks.
+    let unsaved_dir = tempfile::tempdir().unwrap();
+    let expected = [0, 12, 30, 50]
+        .map(|day| (day, figures(&LedgerSummary::new(unsaved_dir.path()), &chain, day).unwrap()));
+    assert_eq!([expected[0].1.opening_stock, expected[2].1.sold], [1000, 30]);
+    chain.reads.set(0);
+    expected.iter().for_each(|&(day, it)| assert_eq!(figures(&summary, &chain, day).unwrap(), it));
+    assert_eq!(chain.reads.get(), 0);
+
+    drop(summary);
+    for file in files_in(&dir.path().join("books"))
+        .into_iter()
+        .filter(|file| file.parent().unwrap().ends_with("tables"))
+    {
+        let mut bytes = std::fs::read(&file).unwrap();
+        bytes[60] ^= 1;
+        std::fs::write(file, bytes).unwrap();
+    }
+    let summary = LedgerSummary::new(dir.path());
+    assert!(expected.iter().any(|&(day, _)| figures(&summary, &chain, day).is_err()));
+    while !summary.advance(&chain).unwrap().is_empty() {}
+    expected.iter().for_each(|&(day, it)| assert_eq!(figures(&summary, &chain, day).unwrap(), it));
 }
 
 #[test]

@@ -1,6 +1,9 @@
 //! The reports on stock: its value, its movements in a period, and the rows to count.
 
-use holdfast_api::routes::{CountListRoute, StockReportRoute};
+use holdfast_api::routes::{CountListRoute, PeriodRoute, StockReportRoute};
+use holdfast_api::{
+    ChainTimeZone, ErrorCode, NewTimeZone, PeriodClose, PeriodList, PeriodReopening, Problem, writes,
+};
 use holdfast_api::{CountList, ItemReport, PeriodReport, RankBy, StockValueReport, StoreValue};
 use holdfast_model::{Reference, StoreId};
 
@@ -15,7 +18,7 @@ pub struct ItemReportQuery {
     pub from: Option<String>,
     /// The last day. The default is today.
     pub to: Option<String>,
-    /// The IANA time zone of the days. The default is UTC.
+    /// The IANA time zone of the days. The default is the chain's.
     pub time_zone: Option<String>,
     /// Only the items of this category.
     pub category: Option<Reference>,
@@ -67,7 +70,7 @@ impl Client {
     }
 
     /// Returns the opening value, movements, revaluation and closing value of `store`, or of all the caller's stores. The days are
-    /// as in [`ItemReportQuery`]. It reads all pages, and returns each store once.
+    /// as in [`ItemReportQuery`]. It reads all pages.
     pub async fn period_report(
         &self,
         store: Option<&StoreId>,
@@ -84,15 +87,37 @@ impl Client {
         while report.next.is_some() {
             let page: PeriodReport =
                 self.get(&url(Some(&report.from), Some(&report.to), report.next.as_ref())).await?;
-            for part in page.stores {
-                match report.stores.last_mut().filter(|last| last.store_id == part.store_id) {
-                    Some(last) => last.add(&part.values, part.items_without_cost),
-                    None => report.stores.push(part),
-                }
-            }
+            report.stores.extend(page.stores);
             report.next = page.next;
         }
         Ok(report)
+    }
+
+    /// Returns the IANA name of the chain's time zone, once it is set.
+    pub async fn time_zone(&self) -> Result<Option<String>, Error> {
+        Ok(self.get::<ChainTimeZone>(&path(PeriodRoute::TimeZone, &[])).await?.time_zone)
+    }
+
+    /// Sets the time zone in which the chain's days begin and end, by its IANA name.
+    pub async fn set_time_zone(&self, name: &str) -> Result<ChainTimeZone, Error> {
+        let unknown =
+            |_| Error::Refused(Problem::new(ErrorCode::Malformed, "the time zone needs an IANA name").into());
+        self.write(&writes::SET_TIME_ZONE, (), &NewTimeZone::new(name.parse().map_err(unknown)?)).await
+    }
+
+    /// Returns the closed periods, and the progress of a close.
+    pub async fn periods(&self) -> Result<PeriodList, Error> {
+        self.get(&path(PeriodRoute::List, &[])).await
+    }
+
+    /// Begins to close the days since the last close. Call [`Self::periods`] until the last period is closed.
+    pub async fn close_period(&self, close: &PeriodClose) -> Result<PeriodList, Error> {
+        self.write(&writes::CLOSE_PERIOD, (), close).await
+    }
+
+    /// Begins to reopen the last period, which ends on the day `through`. It then leaves [`Self::periods`].
+    pub async fn reopen_period(&self, through: &str) -> Result<PeriodList, Error> {
+        self.write(&writes::REOPEN_PERIOD, (), &PeriodReopening::new(through.to_owned())).await
     }
 
     /// Returns each item's opening balance, movements and closing balance in a store. It reads all pages.

@@ -49,7 +49,7 @@ impl Client {
         self.write(&writes::RECEIVE_TRANSFER, transfer, body).await
     }
 
-    /// Changes when an open transfer or delivery is expected.
+    /// Changes when an open transfer or delivery is expected, or a delivery's quantity or cost.
     pub async fn change_transfer(
         &self,
         transfer: TransferId,

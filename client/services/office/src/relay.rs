@@ -7,9 +7,9 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, CountListRoute, DiagnosisRoute,
-    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, MovementRoute, OrderRoute, RegistryRoute, ReportRoute,
-    RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute, StoreListRoute,
-    StoreRoute, TransferRoute,
+    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, MovementRoute, OrderRoute, PeriodRoute, RegistryRoute,
+    ReportRoute, RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute,
+    StoreListRoute, StoreRoute, TransferRoute,
 };
 use holdfast_sdk::api::writes;
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
@@ -52,6 +52,8 @@ const RELAYED: &[Access] = &[
     MovementRoute::Run.access(),
     OrderRoute::Get.access(),
     OrderRoute::List.access(),
+    PeriodRoute::List.access(),
+    PeriodRoute::TimeZone.access(),
     RegistryRoute::GetLetter.access(),
     RegistryRoute::GroupLetters.access(),
     RegistryRoute::ListLetters.access(),
@@ -85,6 +87,7 @@ const RELAYED: &[Access] = &[
     writes::CANCEL_TRANSFER.access(),
     writes::CHANGE_TRANSFER.access(),
     writes::CHANGE_WRITE_BACK.access(),
+    writes::CLOSE_PERIOD.access(),
     writes::CLOSE_TRANSFER.access(),
     writes::COMMIT_ORDER.access(),
     writes::COUNT.access(),
@@ -115,6 +118,7 @@ const RELAYED: &[Access] = &[
     writes::RELEASE_BLOCK.access(),
     writes::RELEASE_REFUND.access(),
     writes::REMOVE_ROW.access(),
+    writes::REOPEN_PERIOD.access(),
     writes::REPLACE_ORDER_LINES.access(),
     writes::REPORT_COUNTER.access(),
     writes::REQUEST_REFUND.access(),
@@ -128,6 +132,7 @@ const RELAYED: &[Access] = &[
     writes::SET_LAUNCH.access(),
     writes::SET_POLICY.access(),
     writes::SET_SCALE_LABELS.access(),
+    writes::SET_TIME_ZONE.access(),
     writes::STOP_MONITORING.access(),
     writes::STOP_SALE.access(),
     writes::WRITE_OFF.access(),

@@ -14,7 +14,7 @@ use crate::retail::feed::{subscriptions, watch};
 use crate::retail::holds::{self, blocks};
 use crate::retail::stock::{availability, movements, sku, transfers};
 use crate::retail::stores::{self, groups};
-use crate::retail::{batch, catalog, dead_letters, orders, report, stocktakes};
+use crate::retail::{batch, catalog, dead_letters, orders, periods, report, stocktakes};
 use crate::{duration, setup};
 
 /// The example with which the top-level `--help` opens.
@@ -161,10 +161,20 @@ pub enum Command {
     /// Show the promises kept and broken, count accuracy and losses, or report on the stock
     ///
     /// A promise is a line of a paid or committed deferred order. It is broken if units are cancelled or substituted for lack of
-    /// goods. Days are in UTC, or in --time-zone.
+    /// goods. Days are in the chain's time zone, or in --time-zone.
     ///
     /// Example: holdfast report --store S1
     Report(report::ReportArgs),
+    /// List, close and reopen the chain's accounting periods
+    #[command(subcommand)]
+    Period(periods::PeriodCommand),
+    /// Show or set the chain's time zone
+    ///
+    /// A date without a time means a day in this zone, in every command, file and report. Until it is set, dates are in UTC and
+    /// no period can be closed.
+    ///
+    /// Example: holdfast time-zone Europe/Madrid
+    TimeZone(periods::TimeZoneArgs),
     /// Apply the commands of a JSON file in one request
     ///
     /// Each command succeeds or fails by itself, unless --atomic is given. Commands are numbered from 0. Exits with 1 if any is

@@ -91,6 +91,8 @@ fn start<'a>(cli: Cli, client: &'a Client, options: Options, out: &'a Output) ->
         Command::Stocktake(command) => Box::pin(command.run(client, out)),
         Command::Plan(command) => Box::pin(command.run(client, out)),
         Command::Report(command) => Box::pin(command.run(client, out)),
+        Command::Period(command) => Box::pin(command.run(client, out)),
+        Command::TimeZone(command) => Box::pin(command.run(client, out)),
         Command::Batch(command) => Box::pin(command.run(client, out, cli.idempotency_key)),
         Command::Movements(command) => Box::pin(command.run(client, out)),
         Command::Reverse(command) => Box::pin(command.run(client, out)),

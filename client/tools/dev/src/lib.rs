@@ -55,6 +55,8 @@ pub struct DevOptions {
     pub nodes_only: bool,
     /// Start without TLS or API keys, so anyone who can reach a port has full access.
     pub insecure: bool,
+    /// The chain's time zone. Without it, a chain that has none gets this machine's.
+    pub time_zone: Option<String>,
 }
 
 /// An operation on the local cluster.
@@ -121,7 +123,7 @@ impl Action {
         };
         let layout = Layout::resolve(&options)?;
         match self {
-            Self::Up => start::up(&layout, options.insecure, out).await,
+            Self::Up => start::up(&layout, options.insecure, options.time_zone, out).await,
             Self::Down => stop::down(&layout, out).await,
             Self::Status => status::status(&layout, out).await,
             Self::Kill(target) => stop::kill(&layout, target.within(&layout)?, out).await,

@@ -3,8 +3,10 @@
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, TcpListener};
 
+use holdfast_engines::cluster::time_zone::InitialZone;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
+use holdfast_sdk::Error;
 use serde_json::json;
 use tokio::process::Command;
 
@@ -17,7 +19,7 @@ use super::report::{Report, State};
 use super::welcome::{Welcome, dev_command};
 use super::{agent, credentials, office, programs, sample};
 
-pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
+pub async fn up(layout: &Layout, insecure: bool, time_zone: Option<String>, out: &Output) -> CliResult {
     let nodes: Vec<Component> = layout.node_components().collect();
     let services = if layout.has_services { &Component::SERVICES[..] } else { &[] };
     let store = if layout.starts_agent() { &Component::STORE[..] } else { &[] };
@@ -40,6 +42,7 @@ pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     start_group(layout, &nodes, &mut report).await?;
     // The services' keys can only be created once the nodes have a leader.
     credentials::replace_admin_sync_key(layout).await?;
+    set_time_zone(layout, &InitialZone::choose(time_zone), out).await?;
     for group in [services, store, office] {
         start_group(layout, group, &mut report).await?;
     }
@@ -53,6 +56,20 @@ pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     let welcome = Welcome::new(layout, has_sample).await?;
     out.line(&welcome.text())?;
     report.finish(welcome.json())
+}
+
+async fn set_time_zone(layout: &Layout, zone: &InitialZone, out: &Output) -> CliResult {
+    match zone.apply(sample::Callers::new(layout)?.admin(), out).await {
+        // The data of an earlier release must start, so that its model version can be raised.
+        Err(failure @ Failure::Sdk(Error::Refused(_))) if !zone.overrides => {
+            out.note(&format!(
+                "warning: the chain has no time zone, so dates are in UTC: {}",
+                failure.text()
+            ));
+            Ok(())
+        }
+        result => result,
+    }
 }
 
 async fn start_group(layout: &Layout, group: &[Component], report: &mut Report<'_>) -> CliResult {

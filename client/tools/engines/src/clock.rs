@@ -4,8 +4,6 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_sdk::api::time::{Timestamp, parse, rfc3339};
 use holdfast_sdk::model::UtcMillis;
-use jiff::civil::Date;
-use jiff::tz::TimeZone;
 
 /// How far a time may be ahead of this machine's clock, to allow for the clock of the machine that it came from.
 const MAX_AHEAD_MS: i64 = 5000;
@@ -32,19 +30,6 @@ pub fn check_past(source: &str, time: UtcMillis) -> Result<(), String> {
         ));
     }
     Ok(())
-}
-
-/// Like [`past_time`], but a date stands for the start of that day in this machine's time zone.
-pub fn past_day_or_time(text: &str) -> Result<Timestamp, String> {
-    if parse(text).is_some() {
-        return past_time(text);
-    }
-    let day = Date::strptime("%Y-%m-%d", text).ok().filter(|day| day.year() >= 1000);
-    let start = day.and_then(|day| day.to_zoned_datetime(TimeZone::system()).ok());
-    let start = start
-        .ok_or("expected a date such as 2026-11-24, or an RFC 3339 time such as 2026-11-24T09:00:00+01:00")?;
-    let start = UtcMillis(start.timestamp().as_millisecond());
-    check_past("the start of the day", start).map(|()| start.into())
 }
 
 /// Parses the time of something that has already happened.

@@ -119,6 +119,8 @@ pub struct ImportRequest {
     pub currency: Option<String>,
     /// The time from which the costs apply.
     pub cost_from: Option<String>,
+    /// The dated costs replace those with a later date.
+    pub replace_later_costs: bool,
     /// Only report what would change.
     pub dry_run: bool,
     /// Accept a large change, and what `zero_absent` erases.
@@ -194,6 +196,8 @@ pub struct TransferImportRequest {
     pub supplier: Option<String>,
     /// The reference of the lines that have none.
     pub reference: Option<String>,
+    /// The currency of the deliveries' costs for which the file states none.
+    pub currency: Option<String>,
     /// When the goods of shipments or supplier returns left.
     pub occurred_at: Option<String>,
     /// Add up the lines of one item in a document.

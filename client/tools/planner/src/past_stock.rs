@@ -6,10 +6,11 @@
 //! A *late count* arrived after a later one, and so has no correction. A row that rests on one starts from its quantity, and gets the
 //! changes after it in a second pass over the ledger.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 
 use holdfast_api::{Movement, Row, time};
-use holdfast_model::{ReasonCode, UtcMillis};
+use holdfast_model::{ReasonCode, UNIT_CONVERSION, UtcMillis};
 use holdfast_report::CountLog;
 use serde::Serialize;
 
@@ -71,6 +72,8 @@ pub struct PastStock {
     earlier_names: RowTable<Option<String>>,
     /// For a row that was renamed by `at`, its next name.
     later_names: RowTable<Option<String>>,
+    /// For an item that got a new unit, the last sequence number in its old one, and the factor between them.
+    conversions: HashMap<String, (u64, u64)>,
 }
 
 impl PastStock {
@@ -84,6 +87,7 @@ impl PastStock {
             merged_item: None,
             earlier_names: RowTable::default(),
             later_names: RowTable::default(),
+            conversions: HashMap::new(),
         }
     }
 
@@ -94,8 +98,34 @@ impl PastStock {
             Replayed { exists: true, on_hand, reserved, ..Replayed::default() };
     }
 
+    /// Notes that the movements of `item` up to `after_seq` are in an old unit, of which one is `factor` of the current one. Call it
+    /// before adding any movement.
+    pub fn set_conversion(&mut self, item: &str, after_seq: u64, factor: u64) {
+        self.conversions.insert(item.to_owned(), (after_seq, factor));
+    }
+
+    /// Restates a movement in its item's current unit. The count that converted the row then changes nothing.
+    fn converted<'a>(&self, movement: &'a Movement) -> Cow<'a, Movement> {
+        let mut converted = Cow::Borrowed(movement);
+        let Some(&(after_seq, factor)) = self.conversions.get(&movement.item_id) else { return converted };
+        let scaled = |qty: i64| qty.saturating_mul(factor.cast_signed());
+        if movement.seq <= after_seq {
+            let new = converted.to_mut();
+            (new.qty, new.on_hand) = (scaled(new.qty), scaled(new.on_hand));
+            new.reserved = new.reserved.saturating_mul(factor);
+            new.counted = new.counted.map(|counted| counted.saturating_mul(factor));
+        } else if movement.kind == "COUNTED"
+            && movement.book_entry
+            && movement.reason.as_deref() == Some(UNIT_CONVERSION)
+        {
+            converted.to_mut().qty = 0;
+        }
+        converted
+    }
+
     /// Adds the next movement of the ledger.
     pub fn add(&mut self, movement: &Movement) {
+        let movement = &*self.converted(movement);
         let occurred = self.occurred(movement);
         let is_of_merge = movement.reason_code.as_deref() == Some(ReasonCode::Merged.name());
         if movement.kind == "CREATED"
@@ -140,6 +170,7 @@ impl PastStock {
 
     /// Adds a movement of the second pass.
     pub fn add_after_late_count(&mut self, movement: &Movement) {
+        let movement = &*self.converted(movement);
         let occurred = self.occurred(movement);
         if movement.goods_moved() == 0 || occurred > self.at {
             return;

@@ -4,6 +4,7 @@ use holdfast_model::{
     self as model, Action, Code, Command, ItemId, ItemName, Metadata, Quantity, Reference, ScaleLabel, Unit,
 };
 
+use super::value::{UnitConversion, rounded_and_exact};
 use super::{DatedCost, ItemCost, Launch, StopSale};
 
 use crate::wire::macros::{open_requests, open_responses};
@@ -46,10 +47,22 @@ open_requests! {
         /// The current cost. If absent, it stays as it is. Null removes it.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         cost: Option<Option<ItemCost>>,
-        /// The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-        /// cost applies from now.
+        /// The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+        /// period. If absent, a changed cost applies from now.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "cost_from")]
         cost_from: Option<Timestamp>,
+        /// Whether a cost with `costFrom` takes the place of all later ones.
+        replace_later_costs?: bool,
+        /// Accepted so that an entry can be put back as it was read. It takes the place of a `cost` that is its rounded value.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        exact_cost: Option<ItemCost>,
+        /// Accepted and ignored, like `stopSale`.
+        #[doc(hidden)]
+        #[serde(default, skip_serializing)]
+        #[cfg_attr(feature = "openapi", schemars(skip))]
+        unit_conversion: Option<UnitConversion>,
         /// Accepted and ignored, like `stopSale`.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -141,8 +154,12 @@ open_responses! {
         supplier?: Option<Reference>,
         /// Pairs such as size and colour.
         attributes?: Option<Metadata>,
-        /// The current cost. A role without costs and a store's copy do not get it.
+        /// The current cost of one, rounded to a minor unit. A role without costs and a store's copy do not get it.
         cost?: Option<ItemCost>,
+        /// The same without rounding, if it is stated for more than one or is a closed period's average.
+        exact_cost?: Option<ItemCost>,
+        /// Present if the item's quantities have been converted from whole numbers.
+        unit_conversion?: Option<UnitConversion>,
         /// Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden.
         cost_history?: Vec<DatedCost>,
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
@@ -265,7 +282,12 @@ impl CatalogEntry {
         let mut details = model::ItemDetails::default();
         (details.category, details.supplier, details.attributes) =
             (self.category, self.supplier, self.attributes);
-        details.cost = self.cost.map(|cost| cost.map(Into::into));
+        if let Some(cost) = self.cost {
+            let cost = cost.map(model::Cost::from);
+            let exact = self.exact_cost.map(model::Cost::from);
+            details.set_cost(exact.filter(|exact| Some(exact.rounded().into()) == cost).or(cost));
+        }
+        details.replaces_later_costs = self.replace_later_costs;
         details.cost_from = self.cost_from.map(Timestamp::get);
         Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
             tagged.item_details = details.if_any().cloned().map(Box::new);
@@ -300,7 +322,7 @@ impl From<CatalogItem> for CatalogEntry {
             category: item.category.map(Some),
             supplier: item.supplier.map(Some),
             attributes: item.attributes.map(Some),
-            cost: item.cost.map(Some),
+            cost: item.exact_cost.or(item.cost).map(Some),
             ..Self::new()
         }
     }
@@ -313,9 +335,12 @@ impl From<&model::CatalogItem> for CatalogItem {
             entry.components.iter().cloned().map(|(item_id, qty)| CatalogComponent { item_id, qty });
         let is_dated = entry.tagged.has_cost_history() || entry.tagged.cost_since.0 > 0;
         let costs = if is_dated { entry.tagged.costs() } else { Vec::new() };
-        let costs = costs
-            .into_iter()
-            .map(|(from, cost)| DatedCost { from: time::rfc3339(from), cost: cost.map(Into::into) });
+        let costs = costs.into_iter().map(|(from, cost)| {
+            let (cost, exact_cost) = rounded_and_exact(cost);
+            DatedCost { from: time::rfc3339(from), cost, exact_cost }
+        });
+        let (cost, exact_cost) = rounded_and_exact(entry.tagged.exact_cost());
+        let conversion = entry.tagged.conversion;
         Self {
             item_id: entry.item.clone(),
             name: entry.name.clone(),
@@ -327,7 +352,9 @@ impl From<&model::CatalogItem> for CatalogItem {
             category: entry.tagged.category.clone(),
             supplier: entry.tagged.supplier.clone(),
             attributes: entry.tagged.attributes.clone(),
-            cost: entry.tagged.cost.map(Into::into),
+            cost,
+            exact_cost,
+            unit_conversion: conversion.map(|it| UnitConversion { after_seq: it.after.0, factor: it.factor }),
             cost_history: costs.collect(),
             stop_sale: entry.tagged.stop_sale.as_deref().map(Into::into),
             launch: entry.tagged.launch.as_deref().map(Into::into),
@@ -345,10 +372,16 @@ impl CatalogItem {
         Self { version: None, uncataloged: true, ..Self::from(&model::CatalogItem::new(item)) }
     }
 
+    /// The current cost, without rounding.
+    #[must_use]
+    pub fn exact(&self) -> Option<model::Cost> {
+        self.exact_cost.as_ref().or(self.cost.as_ref()).cloned().map(Into::into)
+    }
+
     /// Removes the cost and its history, and with them the version: that is a hash from which a cost could be guessed.
     pub fn hide_cost(&mut self) {
         if self.cost.is_some() || !self.cost_history.is_empty() {
-            (self.cost, self.cost_history, self.version) = (None, Vec::new(), None);
+            (self.cost, self.exact_cost, self.cost_history, self.version) = Default::default();
         }
     }
 }

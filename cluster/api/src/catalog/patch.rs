@@ -52,10 +52,12 @@ open_requests! {
         /// The current cost.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         cost: Option<Option<ItemCost>>,
-        /// The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-        /// cost applies from now.
+        /// The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+        /// period. If absent, a changed cost applies from now.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "cost_from")]
         cost_from: Option<Timestamp>,
+        /// Whether a cost with `costFrom` takes the place of all later ones.
+        replace_later_costs?: bool,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         if_version?: Option<u64>,
     }
@@ -126,6 +128,7 @@ impl CatalogPatch {
             attributes: removes_attributes.then_some(None),
             cost: self.cost,
             cost_from: self.cost_from,
+            replace_later_costs: self.replace_later_costs,
             if_version: self.if_version,
             ..CatalogEntry::new()
         };

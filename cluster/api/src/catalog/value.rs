@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_model::{Amount, Currency, MAX_TOTAL, Unit};
+use holdfast_model::{Amount, Cost, Currency, MAX_TOTAL, Quantity, Unit};
 
 use crate::wire::macros::{open_requests, open_responses};
 
 open_requests! {
-    /// The cost of a piece, or of one whole unit such as a kilogram.
+    /// The cost of one or more pieces, or of whole units such as kilograms.
     ItemCost {
         /// The amount in minor units, such as cents.
         #[cfg_attr(feature = "openapi", schemars(range(max = crate::openapi::MAX_TOTAL)))]
@@ -16,6 +16,8 @@ open_requests! {
         /// The ISO 4217 code of the currency.
         currency: Currency,
         ;
+        /// The number of pieces or whole units that the amount buys, as in 12.00 per 24. The default is 1.
+        per?: Option<Quantity>,
     }
 }
 
@@ -25,8 +27,18 @@ open_responses! {
         /// The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970.
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::utc"))]
         from: String,
-        /// The cost. Absent if it was removed at that time.
+        /// The rounded cost of one. Absent if it was removed at that time.
         cost?: Option<ItemCost>,
+        /// The cost as it was stated, if that is for more than one.
+        exact_cost?: Option<ItemCost>,
+    }
+
+    /// An item's change from whole numbers to a unit with decimals, as from 9 to 9.000 kg.
+    UnitConversion {
+        /// The last ledger record whose quantities are in whole numbers.
+        after_seq: u64,
+        /// The number by which those quantities are multiplied to read them in the item's unit.
+        factor: u64,
     }
 
     /// A value at cost.
@@ -66,9 +78,30 @@ impl From<Amount> for ItemCost {
     }
 }
 
-impl From<ItemCost> for Amount {
+impl From<Cost> for ItemCost {
+    fn from(cost: Cost) -> Self {
+        Self { per: Quantity::new(cost.per()).ok().filter(|_| cost.is_exact()), ..cost.amount().into() }
+    }
+}
+
+impl From<ItemCost> for Cost {
     fn from(cost: ItemCost) -> Self {
-        Self::new(cost.amount_minor.min(MAX_TOTAL), cost.currency).expect("the amount is capped")
+        let amount =
+            Amount::new(cost.amount_minor.min(MAX_TOTAL), cost.currency).expect("the amount is capped");
+        Self::new(amount, cost.per.unwrap_or(Quantity::ONE))
+    }
+}
+
+/// A response's `cost` and `exactCost`.
+pub(super) fn rounded_and_exact(cost: Option<Cost>) -> (Option<ItemCost>, Option<ItemCost>) {
+    (cost.map(|cost| cost.rounded().into()), cost.filter(|cost| cost.is_exact()).map(Into::into))
+}
+
+impl DatedCost {
+    /// The cost, without rounding.
+    #[must_use]
+    pub fn exact(&self) -> Option<Cost> {
+        self.exact_cost.as_ref().or(self.cost.as_ref()).cloned().map(Into::into)
     }
 }
 
@@ -76,13 +109,12 @@ impl Money {
     /// The value of `qty` stocked units of an item with this `cost` and `unit`. A half rounds away from zero, so that a reversal
     /// takes back exactly what its original added.
     #[must_use]
-    pub fn of(qty: i64, cost: Amount, unit: Option<&Unit>) -> Self {
-        let scale = 10_i128.pow(unit.map_or(0, Unit::decimals).into());
-        let exact = i128::from(qty) * i128::from(cost.minor_units());
-        Self {
-            amount_minor: clamped((exact + exact.signum() * scale / 2) / scale),
-            currency: cost.currency(),
-        }
+    pub fn of(qty: i64, cost: impl Into<Cost>, unit: Option<&Unit>) -> Self {
+        let cost = cost.into();
+        let scale = 10_i128.pow(unit.map_or(0, Unit::decimals).into()) * i128::from(cost.per());
+        let exact = i128::from(qty) * i128::from(cost.amount().minor_units());
+        let rounded = if scale == 1 { exact } else { (exact + exact.signum() * scale / 2) / scale };
+        Self { amount_minor: clamped(rounded), currency: cost.currency() }
     }
 }
 

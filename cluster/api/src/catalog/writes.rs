@@ -27,8 +27,16 @@ pub fn catalog(visitor: &mut impl Visitor) {
     visitor.visit(&END_LAUNCH);
 }
 
-const ENTRY_REFUSALS: &[ErrorCode] =
-    &[CodeInUse, KitConflict, InvalidCatalogItem, CatalogFull, UnitConflict, ItemMerged, VersionConflict];
+const ENTRY_REFUSALS: &[ErrorCode] = &[
+    CodeInUse,
+    KitConflict,
+    InvalidCatalogItem,
+    CatalogFull,
+    UnitConflict,
+    ItemMerged,
+    VersionConflict,
+    PeriodClosed,
+];
 
 pub const PUT_CATALOG_ITEM: Write<ItemId, CatalogEntry, CatalogItem> =
     route("PUT", "/catalog/{itemId}", STOCK, AllStores)

@@ -5,7 +5,7 @@ use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
 use crate::stock::unless_default;
 use crate::wire::macros::open_responses;
 use crate::wire::time::rfc3339;
-use crate::{IncomingTransfer, Record};
+use crate::{IncomingTransfer, ItemCost, Record};
 
 open_responses! {
     /// A ledger record of one change to one stock row.
@@ -103,6 +103,8 @@ open_responses! {
         sellable?: Option<i64>,
         /// `TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6.
         reporter?: Option<String>,
+        /// For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs.
+        cost?: Option<Box<ItemCost>>,
     }
 }
 
@@ -120,8 +122,21 @@ open_responses! {
 impl MovementPage {
     /// Converts a page of the ledger. `version_10_after` is [`model::Inventory::version_10_after`].
     #[must_use]
-    pub fn of(records: &[model::Record], next: Option<u64>, version_10_after: Option<model::Seq>) -> Self {
-        Self { movements: records.iter().map(|record| Record::of(record, version_10_after)).collect(), next }
+    pub fn of(
+        records: &[model::Record],
+        next: Option<u64>,
+        version_10_after: Option<model::Seq>,
+        shows_costs: bool,
+    ) -> Self {
+        let convert = |record: &model::Record| {
+            let mut body = Record::of(record, version_10_after);
+            if shows_costs && let Record::Movement(movement) = &mut body {
+                movement.cost =
+                    record.movement().and_then(|it| it.tagged()?.cost).map(|cost| Box::new(cost.into()));
+            }
+            body
+        };
+        Self { movements: records.iter().map(convert).collect(), next }
     }
 }
 
@@ -174,6 +189,7 @@ impl From<&model::Movement> for Movement {
                 .map(str::to_owned),
             run_id: tagged.run.map(|run| run.to_string()),
             sellable: None,
+            cost: None,
             reporter: movement.reporter().map(|reporter| reporter.name().to_owned()),
             staff: tagged.staff.as_ref().map(ToString::to_string),
             book_entry: tagged.book_entry,

@@ -55,9 +55,15 @@ pub(crate) mod openapi {
 
     /// Adds the reports on stock.
     pub fn describe_stock_reports(document: &mut Document) {
-        const REFUSALS: &[Code] =
-            &[Code::UnknownItem, Code::Overloaded, Code::LedgerRebuilding, Code::LedgerDamaged];
-        const ZONE: &str = "The IANA time zone of the days, such as `Europe/Madrid`. The default is UTC.";
+        const REFUSALS: &[Code] = &[
+            Code::UnknownItem,
+            Code::CursorCompacted,
+            Code::Overloaded,
+            Code::LedgerRebuilding,
+            Code::LedgerDamaged,
+        ];
+        const ZONE: &str =
+            "The IANA time zone of the days, such as `Europe/Madrid`. The default is the chain's.";
         document
             .operation(
                 StockReportRoute::Value,
@@ -70,14 +76,16 @@ pub(crate) mod openapi {
                 "at",
                 "A past time in RFC 3339, or a date for the end of that day. The default is now.",
             )
-            .query::<String>("timeZone", "The IANA time zone of a date in `at`. The default is UTC.")
+            .query::<String>("timeZone", "The IANA time zone of a date in `at`. The default is the chain's.")
             .pages()
             .looks()
             .answers::<StockValueReport>(200, "A page of the caller's stores.")
             .refuses(REFUSALS);
         let day = |name: &str, about: &str| json!({"name": name, "in": "query", "description": about, "schema": {"type": "string", "format": "date"}});
-        let from =
-            day("from", "The first day, at most 365 days ago. Without it, the report covers four weeks.");
+        let from = day(
+            "from",
+            "The first day. Without it, the report covers four weeks, or the closed period that ends on `to`.",
+        );
         let to = day("to", "The last day. The default is today.");
         document
             .operation(

@@ -1,6 +1,6 @@
 //! The response bodies of the reports on stock: its value at a time, and its movements in a period by item and in money.
 
-use holdfast_model::{Currency, ItemId, ItemName, Reference, StoreId, Unit};
+use holdfast_model::{Currency, ItemId, ItemName, Reference, StoreId, StoreTotals, Unit};
 use serde::{Deserialize, Serialize};
 
 use crate::catalog::{Money, UnitTotal};
@@ -22,6 +22,9 @@ pub struct StockValue {
     pub items_without_cost: u64,
     /// Those of them whose balance is negative, which lowers `value`.
     pub negative_items: u64,
+    /// The part of `value` that comes from those rows. Absent if there is none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub negative_value: Vec<Money>,
 }
 
 /// How one item's balance changed in a period, as it is stocked. opening + received + returned + transferredIn − transferredOut − sold
@@ -68,8 +71,6 @@ open_responses! {
     StockValueReport {
         /// The time of the value, in RFC 3339, if the request named one.
         at?: Option<String>,
-        /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time.
-        ledger_starts_at?: Option<String>,
         /// The stores, ordered by id. A page can be short, and still have a `next`.
         stores: Vec<StoreValue>,
         /// The value of `after` for the next page, or null on the last page.
@@ -98,9 +99,13 @@ open_responses! {
         to: String,
         /// The time zone of the days.
         time_zone: String,
-        /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`.
+        /// True if the days are one or more whole closed periods. Such a report never changes.
+        closed?: bool,
+        /// The last closed day, if the days are not a closed period and there is one.
+        closed_through?: Option<String>,
+        /// The time of the oldest record, in RFC 3339, if a period was closed after its earlier records had been trimmed.
         ledger_starts_at?: Option<String>,
-        /// The stores, ordered by id. A large store can continue on the next page, so add up the entries with one `storeId`.
+        /// The stores, ordered by id. A page can be short, and still have a `next`.
         stores: Vec<StorePeriod>,
         /// The value of `after` for the next page, or null on the last page.
         next: Option<String>,
@@ -116,9 +121,10 @@ open_responses! {
         values: Vec<PeriodValue>,
     }
 
-    /// A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening +
-    /// received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing.
-    /// For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
+    /// A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. A receipt
+    /// has its invoice cost, if it states one. opening + earlierPeriods + received − priceVariance + returned + transferredIn −
+    /// transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing. For the whole chain, inTransitOpening +
+    /// inTransitEarlierPeriods + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
     PeriodValue {
         /// The ISO 4217 code of the currency.
         currency: Currency,
@@ -133,6 +139,18 @@ open_responses! {
         in_transit_closing: i64,
         /// The change in the value of those goods that comes from changed costs.
         in_transit_revaluation: i64,
+        /// How much more the invoices have charged than the items' costs.
+        #[serde(default)]
+        price_variance: i64,
+        /// The value of the entries that were dated into closed periods after their close.
+        #[serde(default)]
+        earlier_periods: i64,
+        /// The same for the goods in transit.
+        #[serde(default)]
+        in_transit_earlier_periods: i64,
+        /// The part of `closing` that comes from negative balances.
+        #[serde(default)]
+        negative_closing: i64,
     }
 
     /// The value of one category in one store.
@@ -150,17 +168,15 @@ open_responses! {
         from: String,
         /// The last day.
         to: String,
-        /// The time zone of the days, if the request named one. Otherwise they are in UTC.
+        /// The time zone of the days, if the request or the chain has one. Otherwise they are in UTC.
         time_zone?: Option<String>,
-        /// The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`.
-        ledger_starts_at?: Option<String>,
         /// The items that have any figure, oldest row first. A page can be short or empty, and still have a `next`.
         items: Vec<ItemMovements>,
         /// The value of `after` for the next page, or null on the last page.
         next: Option<u64>,
     }
 
-    /// One item of an item report. It includes the items that were merged into it.
+    /// One item of an item report. It includes the items that had been merged into it by the last day.
     ItemMovements {
         /// The item.
         item_id: ItemId,
@@ -186,7 +202,7 @@ impl StockValueReport {
     /// Creates a page.
     #[must_use]
     pub const fn new(stores: Vec<StoreValue>, next: Option<StoreId>) -> Self {
-        Self { at: None, ledger_starts_at: None, stores, next }
+        Self { at: None, stores, next }
     }
 }
 
@@ -207,7 +223,16 @@ impl PeriodReport {
     /// Creates a page without stores.
     #[must_use]
     pub const fn new(from: String, to: String, time_zone: String) -> Self {
-        Self { from, to, time_zone, ledger_starts_at: None, stores: Vec::new(), next: None }
+        Self {
+            from,
+            to,
+            time_zone,
+            closed: false,
+            closed_through: None,
+            ledger_starts_at: None,
+            stores: Vec::new(),
+            next: None,
+        }
     }
 }
 
@@ -218,7 +243,58 @@ impl StorePeriod {
         Self { store_id, items_without_cost: 0, values: Vec::new() }
     }
 
-    /// Adds the figures of an item, of another page or of another store.
+    /// Reads the totals that a close has stored.
+    #[must_use]
+    pub fn of_totals(store_id: StoreId, totals: &StoreTotals) -> Self {
+        let values = totals.amounts.iter().map(|(currency, amounts)| {
+            let mut value = PeriodValue::new(*currency);
+            value.amounts_mut().zip(amounts).for_each(|(figure, amount)| *figure = *amount);
+            value
+        });
+        Self { store_id, items_without_cost: totals.items_without_cost, values: values.collect() }
+    }
+
+    /// Converts the figures into the form in which a close stores them.
+    #[must_use]
+    pub fn into_totals(self) -> (StoreId, StoreTotals) {
+        let amounts =
+            self.values.into_iter().map(|mut it| (it.currency, it.amounts_mut().map(|it| *it).collect()));
+        (
+            self.store_id,
+            StoreTotals { items_without_cost: self.items_without_cost, amounts: amounts.collect() },
+        )
+    }
+
+    /// Extends the period by the one that follows it. Its balances at the end become those of `next`.
+    pub fn extend(&mut self, mut next: Self) {
+        for value in &mut self.values {
+            (value.figures.closing, value.in_transit_closing, value.negative_closing) = (0, 0, 0);
+        }
+        next.values.iter_mut().for_each(|value| (value.figures.opening, value.in_transit_opening) = (0, 0));
+        self.add(&next.values, 0);
+        self.items_without_cost = self.items_without_cost.max(next.items_without_cost);
+    }
+
+    /// Opens the period as `closed` has closed. The difference from the stock's value at that time becomes that of earlier periods.
+    pub fn open_as(&mut self, closed: &Self) {
+        for value in &mut self.values {
+            value.earlier_periods =
+                value.earlier_periods.saturating_add(std::mem::take(&mut value.figures.opening));
+            value.in_transit_earlier_periods = std::mem::take(&mut value.in_transit_opening);
+        }
+        for closed in &closed.values {
+            let mut value = PeriodValue::new(closed.currency);
+            (value.figures.opening, value.earlier_periods) =
+                (closed.figures.closing, closed.figures.closing.saturating_neg());
+            (value.in_transit_opening, value.in_transit_earlier_periods) =
+                (closed.in_transit_closing, closed.in_transit_closing.saturating_neg());
+            if value != PeriodValue::new(closed.currency) {
+                self.add(&[value], 0);
+            }
+        }
+    }
+
+    /// Adds the figures of an item or of another store.
     pub fn add(&mut self, values: &[PeriodValue], items_without_cost: u64) {
         self.items_without_cost += items_without_cost;
         for mut value in values.iter().cloned() {
@@ -227,7 +303,7 @@ impl StorePeriod {
                 self.values.sort_by_cached_key(|sum| sum.currency.to_string());
                 continue;
             };
-            for (sum, amount) in sum.amounts_mut().into_iter().zip(value.amounts_mut()) {
+            for (sum, amount) in sum.amounts_mut().zip(value.amounts_mut()) {
                 *sum = sum.saturating_add(*amount);
             }
         }
@@ -245,30 +321,54 @@ impl PeriodValue {
             in_transit_opening: 0,
             in_transit_closing: 0,
             in_transit_revaluation: 0,
+            price_variance: 0,
+            earlier_periods: 0,
+            in_transit_earlier_periods: 0,
+            negative_closing: 0,
         }
     }
 
-    const fn amounts_mut(&mut self) -> [&mut i64; 18] {
-        let it = &mut self.figures;
-        [
-            &mut it.opening,
-            &mut it.received,
-            &mut it.returned,
-            &mut it.transferred_in,
-            &mut it.transferred_out,
-            &mut it.sold,
-            &mut it.lost,
-            &mut it.found,
-            &mut it.to_supplier,
-            &mut it.corrected,
-            &mut it.closing,
-            &mut it.lost_in_transit,
-            &mut it.opening_stock,
-            &mut it.transfer_cancelled,
+    /// A closed period stores its amounts in this order, so append any new one.
+    fn amounts_mut(&mut self) -> impl Iterator<Item = &mut i64> {
+        self.figures.all_mut().into_iter().chain([
             &mut self.revaluation,
             &mut self.in_transit_opening,
             &mut self.in_transit_closing,
             &mut self.in_transit_revaluation,
+            &mut self.price_variance,
+            &mut self.earlier_periods,
+            &mut self.in_transit_earlier_periods,
+            &mut self.negative_closing,
+        ])
+    }
+}
+
+impl ItemFigures {
+    /// Adds the figures of another row.
+    pub fn add(&mut self, mut other: Self) {
+        self.all_mut()
+            .into_iter()
+            .zip(other.all_mut())
+            .for_each(|(sum, more)| *sum = sum.saturating_add(*more));
+    }
+
+    /// These begin the stored amounts of a closed period, so their order and their number must stay.
+    const fn all_mut(&mut self) -> [&mut i64; 14] {
+        [
+            &mut self.opening,
+            &mut self.received,
+            &mut self.returned,
+            &mut self.transferred_in,
+            &mut self.transferred_out,
+            &mut self.sold,
+            &mut self.lost,
+            &mut self.found,
+            &mut self.to_supplier,
+            &mut self.corrected,
+            &mut self.closing,
+            &mut self.lost_in_transit,
+            &mut self.opening_stock,
+            &mut self.transfer_cancelled,
         ]
     }
 }
@@ -277,7 +377,7 @@ impl ItemReport {
     /// Creates a page on the days `from` and `to` of UTC, and those between them.
     #[must_use]
     pub const fn new(from: String, to: String, items: Vec<ItemMovements>, next: Option<u64>) -> Self {
-        Self { from, to, time_zone: None, ledger_starts_at: None, items, next }
+        Self { from, to, time_zone: None, items, next }
     }
 }
 
@@ -285,7 +385,7 @@ impl ItemMovements {
     /// The line of the item with this catalog `entry`, valued at its current cost.
     #[must_use]
     pub fn new(entry: holdfast_model::CatalogItem, figures: ItemFigures) -> Self {
-        let value = |qty| Some(Money::of(qty, entry.tagged.cost?, entry.tagged.unit.as_ref()));
+        let value = |qty| Some(Money::of(qty, entry.tagged.exact_cost()?, entry.tagged.unit.as_ref()));
         Self {
             closing_value: value(figures.closing),
             lost_value: value(figures.lost.saturating_add(figures.lost_in_transit)),

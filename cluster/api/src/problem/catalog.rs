@@ -95,6 +95,21 @@ pub(super) fn problem(cause: &CatalogRefusal) -> Problem {
             format!("{item} has been merged into {into}; name that item instead"),
             Some(item),
         ),
+        CatalogRefusal::OtherCurrency(item, currency) => (
+            Code::InvalidCatalogItem,
+            format!(
+                "the cost of {item} is in {currency}, and an item has one currency; state the invoice cost in {currency}"
+            ),
+            Some(item),
+        ),
+        CatalogRefusal::Period(cause) => return super::periods::problem(*cause),
+        CatalogRefusal::CostBetweenStores(item) => (
+            Code::Malformed,
+            format!(
+                "this transfer of {item} is between stores, and only a supplier's delivery has a cost; leave cost out"
+            ),
+            Some(item),
+        ),
         CatalogRefusal::Merge(cause) => return super::merge::problem(cause),
         CatalogRefusal::Full => {
             let detail = format!("the limit is {MAX_CATALOG_ITEMS} items, including deleted ones");

@@ -279,6 +279,10 @@ codes! {
     UnknownRun = "unknown_run", 404, "Unknown run";
     /// The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
     MergeConflict = "merge_conflict", 409, "The request contradicts a merge";
+    /// The period cannot be closed or reopened now. `detail` says why.
+    PeriodConflict = "period_conflict", 409, "The request contradicts the closed periods";
+    /// A cost is dated into a closed period.
+    PeriodClosed = "period_closed", 409, "The period is closed";
     /// The item has quantities whose meaning would change with its unit.
     UnitConflict = "unit_conflict", 409, "The unit would change the meaning of stock";
     /// The item is weighed, and neither its label nor the event states a weight.
@@ -404,6 +408,8 @@ impl ErrorCode {
             | Self::InvalidScaleLabel
             | Self::ItemMerged
             | Self::MergeConflict
+            | Self::PeriodConflict
+            | Self::PeriodClosed
             | Self::InvalidCatalogItem
             | Self::CatalogFull
             | Self::StoreSilent

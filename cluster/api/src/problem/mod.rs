@@ -8,6 +8,7 @@ mod json_error;
 mod merge;
 mod names;
 mod off_sale;
+mod periods;
 mod shorten;
 mod stocktakes;
 

@@ -1,5 +1,7 @@
 //! Request and response bodies for the registry, which holds the stores' webhook subscriptions and dead letters.
 
+use std::collections::BTreeMap;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_model::{
@@ -8,6 +10,7 @@ use holdfast_model::{
     Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView, WebhookUrl,
 };
 use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
 
 use super::post_url::read_post_url;
 use crate::ledger::signal_names;
@@ -312,6 +315,18 @@ impl DeadLetter {
 
 fn decode_body(base64: &str) -> Result<Vec<u8>, String> {
     STANDARD.decode(base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
+}
+
+impl DeadLetter {
+    /// Removes the invoice cost from the event in the body, for a caller that may not see costs.
+    pub fn hide_cost(&mut self) {
+        let body = STANDARD.decode(&self.body_base64).unwrap_or_default();
+        if let Ok(mut event) = serde_json::from_slice::<BTreeMap<String, &RawValue>>(&body)
+            && event.remove("cost").is_some()
+        {
+            self.body_base64 = STANDARD.encode(serde_json::to_vec(&event).unwrap_or_default());
+        }
+    }
 }
 
 impl From<&DeadLetterView> for DeadLetter {

@@ -5,6 +5,7 @@ use holdfast_model::{
     Reference, Reporter, RunId, Seq, StoreId, UtcMillis,
 };
 
+use crate::ItemCost;
 use crate::wire::macros::open_requests;
 use crate::wire::time::Timestamp;
 
@@ -112,6 +113,8 @@ open_requests! {
         reporter?: Option<Reporter>,
         /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
         qty_counts?: Option<QtyCounts>,
+        /// The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`.
+        cost?: Option<ItemCost>,
     }
 }
 
@@ -168,19 +171,23 @@ impl NewReceipt {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If the kind is unknown, `occurredAt` is not RFC 3339, or `eventId` is given without it.
+    /// If the kind is unknown, a return has a cost, `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let kind = match self.kind.as_str() {
             "DELIVERY" => ReceiptKind::Delivery,
             "RETURN" => ReceiptKind::Return,
             other => return Err(format!("kind must be DELIVERY or RETURN, got {other:?}")),
         };
+        if kind == ReceiptKind::Return && self.cost.is_some() {
+            return Err("only a DELIVERY has a cost; leave it out of a RETURN".to_owned());
+        }
         // With an event id, the command is otherwise that of a store's event.
         let may_pair = kind == ReceiptKind::Delivery && self.event_id.is_some() && self.reference.is_some();
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         let fact = Fact::new(store, item, FactKind::Receipt(self.qty, kind), occurred);
         Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
             tagged.row_receipt = may_pair;
+            tagged.cost = self.cost.map(Into::into);
             tagged.run = self.run_id;
             tagged.reporter = self.reporter;
             tagged.qty_counts = self.qty_counts;

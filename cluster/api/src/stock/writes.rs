@@ -77,7 +77,7 @@ pub const RECEIVE: Write<(StoreId, ItemId), NewReceipt, Row> =
         .batch_op("receive")
         .summary("receive", "Record a delivery")
         .responds("The row.")
-        .refuses(&[EVENT])
+        .refuses(&[EVENT, &[KitConflict, InvalidCatalogItem]])
         .command(|body, (store, item)| body.into_command(store, item));
 
 pub const SET_POLICY: Write<(StoreId, ItemId), RowPolicy, Row> =

@@ -106,7 +106,7 @@ open_requests! {
 pub enum Uncounted {
     /// Their balances stay.
     Keep,
-    /// They are counted as empty at the opening. Goods that have arrived since then stay.
+    /// They are counted as empty at the opening, or at the first tally if that is earlier. Goods that have arrived since then stay.
     Zero,
 }
 

@@ -122,7 +122,7 @@ open_responses! {
         name?: Option<ItemName>,
         /// The sum of its tallies, or null if it has none.
         counted: Option<u64>,
-        /// When its count occurs, in RFC 3339. Absent if it has no tally.
+        /// When its count occurs, in RFC 3339. Absent for an uncounted row, unless a tally precedes `openedAt`.
         counted_at?: Option<String>,
         /// The units on hand now.
         on_hand: i64,

@@ -6,6 +6,7 @@ use holdfast_model::{
 };
 use serde::Deserialize;
 
+use crate::ItemCost;
 use crate::stock::{Count, Receive, Sale};
 use crate::wire::time::{self, Timestamp};
 
@@ -15,7 +16,7 @@ const MAX_LINES: usize = 10_000;
 /// Each type of event, with the members that it may have besides those of every event.
 const TYPES: [(&str, &[&str]); 9] = [
     ("SALE", &["itemId", "code", "qty", "orderReference"]),
-    ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId"]),
+    ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId", "cost"]),
     ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference"]),
     ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry"]),
     ("FULFILLMENT", &["orderId", "lines"]),
@@ -75,6 +76,8 @@ pub struct ReportedEvent {
     lines: Option<Vec<EventLine>>,
     /// The transfer or expected delivery that a `RECEIPT` settles.
     transfer_id: Option<TransferId>,
+    /// The invoice cost of a `RECEIPT`. Its `per` counts pieces or whole units, even if `code` stands for a case.
+    cost: Option<ItemCost>,
     /// The block that has the units of a `WASTE`.
     block_id: Option<HoldId>,
     /// Whether the units of a `WASTE` went back to their supplier, which is no loss.
@@ -134,6 +137,7 @@ impl ReportedEvent {
             return Err("a VOID has no quantity, so leave qtyCounts out".to_owned());
         }
         let Self { last_seen_seq, run_id, book_entry, reporter, qty_counts, .. } = self;
+        let cost = self.cost.take().map(Into::into);
         let order_of_sale = self.order_reference.take_if(|_| self.kind == "SALE");
         if self.as_of_seq.is_some() && last_seen_seq.is_some() {
             return Err("a COUNT takes either asOfSeq or lastSeenSeq, not both".to_owned());
@@ -159,6 +163,7 @@ impl ReportedEvent {
             tagged.row_receipt = false;
             tagged.order_reference = order_of_sale;
             tagged.qty_counts = qty_counts;
+            tagged.cost = cost;
         }))
     }
 
@@ -195,6 +200,7 @@ impl ReportedEvent {
             ("replacesQty", self.replaces_qty.is_some()),
             ("lines", self.lines.is_some()),
             ("transferId", self.transfer_id.is_some()),
+            ("cost", self.cost.is_some()),
             ("blockId", self.block_id.is_some()),
             ("toSupplier", self.to_supplier.is_some()),
             ("voidsEventId", self.voids_event_id.is_some()),

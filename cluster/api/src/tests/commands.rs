@@ -161,3 +161,31 @@ fn contradictory_fields_are_named() {
     json["signals"] = json!(["SOLD_OUT"]);
     assert_names(decode::<NewFilteredSubscription>(&json).into_command(), "SOLD_OUT");
 }
+
+#[test]
+fn only_a_suppliers_goods_take_a_cost_and_it_needs_model_version_11() {
+    let with_cost = |mut body: Value| {
+        body["cost"] = json!({"amountMinor": 1200, "currency": "EUR", "per": 24});
+        body
+    };
+    let ship = |source: &str| {
+        let body = json!({"itemId": "A", "toStoreId": "S1", "qty": 2, source: "S2"});
+        value::<NewShipment>(with_cost(body)).into_command()
+    };
+    let receive = |kind: &str| {
+        value::<crate::Receive>(with_cost(json!({"qty": 2, "kind": kind})))
+            .into_command(value("S1"), value("A"))
+    };
+    let report = |kind: &str| {
+        let body = json!({"eventId": "e", "occurredAt": "2026-12-01T10:00:00Z", "type": kind, "code": "CASE", "qty": 2});
+        value::<crate::ReportedEvent>(with_cost(body)).into_command(&value("S1"))
+    };
+    let change = value::<crate::TransferChange>(with_cost(json!({}))).into_command(value(id("T")));
+    for command in [ship("supplier"), receive("DELIVERY"), report("RECEIPT"), change].map(Result::unwrap) {
+        let per = command.options().tagged.cost.map(holdfast_model::Cost::per);
+        assert_eq!((per, command.model_version()), (Some(24), 11), "{command:?}");
+    }
+    for refused in [ship("fromStoreId"), receive("RETURN"), report("RETURN")] {
+        assert!(refused.unwrap_err().contains("cost"));
+    }
+}

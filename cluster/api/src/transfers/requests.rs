@@ -5,6 +5,7 @@ use holdfast_model::{
 };
 use uuid::Uuid;
 
+use crate::ItemCost;
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{at_version, dated, only_if, present};
 use crate::wire::time;
@@ -43,6 +44,8 @@ open_requests! {
         from_block_id?: Option<HoldId>,
         /// Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped.
         requested?: bool,
+        /// The cost at which a supplier's goods were ordered. Receipts that state none are booked at it.
+        cost?: Option<ItemCost>,
     }
 
     /// Ships the goods of a requested transfer.
@@ -68,15 +71,17 @@ open_requests! {
         /// If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
         /// this reporter has yet to report.
         if_open_qty?: Option<u64>,
-        /// Whether `qty` may exceed what is in transit. All of it is booked.
+        /// Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked.
         allow_excess?: bool,
         /// The reporting system. Goods that several of them report count once.
         reporter?: Option<Reporter>,
+        /// The invoice cost of a supplier's goods. Defaults to the delivery's.
+        cost?: Option<ItemCost>,
         /// If given, the request is refused unless this is still the transfer's `version`.
         if_version?: Option<u64>,
     }
 
-    /// Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required.
+    /// Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required.
     TransferChange {
         ;
         /// When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered.
@@ -85,6 +90,8 @@ open_requests! {
         expected_at: Option<Option<String>>,
         /// The new total of a supplier's delivery, which includes the units that have arrived.
         qty?: Option<Quantity>,
+        /// The new cost of a supplier's delivery. The units that have arrived keep theirs.
+        cost?: Option<ItemCost>,
         /// If given, the request is refused unless this is still the transfer's `version`.
         if_version?: Option<u64>,
     }
@@ -128,6 +135,12 @@ impl NewShipment {
         let mut options = dated(self.occurred_at);
         options.from_block = self.from_block_id;
         options.tagged.requested = self.requested;
+        options.tagged.cost = self.cost.map(Into::into);
+        if options.tagged.cost.is_some() && self.from_store_id.is_some() {
+            return Err(
+                "only a supplier's delivery has a cost; leave it out of a transfer between stores".to_owned()
+            );
+        }
         let has_left = at_once || self.occurred_at.is_some();
         if self.requested && (self.from_store_id.is_none() || has_left || self.from_block_id.is_some()) {
             return Err(
@@ -176,6 +189,7 @@ impl TransferReceipt {
         let mut options = only_if(dated(self.occurred_at), None, self.if_open_qty);
         options.allow_excess = self.allow_excess;
         options.tagged.reporter = self.reporter;
+        options.tagged.cost = self.cost.map(Into::into);
         Command::ReceiveTransfer { transfer, qty: self.qty }
             .with_options(at_version(options, self.if_version))
     }
@@ -185,7 +199,7 @@ impl TransferChange {
     /// A change of the time at which the goods are expected.
     #[must_use]
     pub const fn expected_at(time: Option<String>) -> Self {
-        Self { expected_at: Some(time), qty: None, if_version: None }
+        Self { expected_at: Some(time), qty: None, cost: None, if_version: None }
     }
 
     /// Converts the body into its command.
@@ -195,16 +209,20 @@ impl TransferChange {
     pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
         let expected_at =
             self.expected_at.map(|text| time::parse_member("expectedAt", text.as_deref())).transpose()?;
-        let command = match (self.qty, expected_at) {
+        let keeps_qty = self.qty.is_none() && self.cost.is_some();
+        let command = match (self.qty.or(keeps_qty.then_some(Quantity::ONE)), expected_at) {
             (Some(qty), expected_at) => Action::AmendDelivery { transfer, qty, expected_at }.into(),
             (None, Some(expected_at)) => Command::Reschedule { transfer, expected_at },
             (None, None) => {
-                return Err(
-                    "there is nothing to change: give expectedAt, as a time or as null, or qty".to_owned()
-                );
+                return Err("there is nothing to change: give expectedAt, as a time or as null, qty or cost"
+                    .to_owned());
             }
         };
-        Ok(command.with_tagged(|tagged| tagged.if_version = self.if_version))
+        Ok(command.with_tagged(|tagged| {
+            tagged.if_version = self.if_version;
+            tagged.cost = self.cost.map(Into::into);
+            tagged.keeps_qty = keeps_qty;
+        }))
     }
 }
 

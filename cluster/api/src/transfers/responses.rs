@@ -2,6 +2,7 @@
 
 use holdfast_model::{Incoming, TransferView};
 
+use crate::ItemCost;
 use crate::problem::transfer_status_name;
 use crate::wire::macros::open_responses;
 use crate::wire::reported::{ReportedTotals, add_report};
@@ -26,7 +27,7 @@ open_responses! {
         received: u64,
         /// The quantity still in transit.
         in_transit: u64,
-        /// The quantity written off because it will never arrive.
+        /// The quantity written off because it did not arrive, less what has turned up since.
         shortfall: u64,
         /// The quantity returned to the source store.
         returned: u64,
@@ -57,6 +58,8 @@ open_responses! {
         reported: ReportedTotals,
         /// When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement.
         created_at?: Option<String>,
+        /// The cost at which a supplier's goods were ordered. Only reads have it, for the roles that see costs.
+        cost?: Option<ItemCost>,
     }
 }
 
@@ -96,6 +99,7 @@ impl From<&TransferView> for Transfer {
             requested_qty: transfer.detail.tagged.requested,
             reported,
             created_at: None,
+            cost: None,
             status: if is_open_request { "REQUESTED" } else { transfer_status_name(transfer.status) }
                 .to_owned(),
             item_id: transfer.item.to_string(),
@@ -129,6 +133,15 @@ impl From<&TransferView> for Transfer {
                 .and_then(|goods| goods.arrived_in)
                 .map(|block| block.to_string()),
         }
+    }
+}
+
+impl Transfer {
+    /// Converts a transfer for a read. `From` leaves the cost out, so that nothing shows it by accident.
+    #[must_use]
+    pub fn of(transfer: &TransferView, shows_cost: bool) -> Self {
+        let cost = transfer.detail.tagged.cost.as_deref().filter(|_| shows_cost);
+        Self { cost: cost.map(|&cost| cost.into()), ..transfer.into() }
     }
 }
 

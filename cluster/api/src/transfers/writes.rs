@@ -43,6 +43,7 @@ pub const CREATE_TRANSFER: Write<(), NewShipment, Transfer> = route("POST", "/tr
         ExceedsHold,
         SameStore,
         KitConflict,
+        InvalidCatalogItem,
         QuantityOutOfRange,
     ]])
     .command(|body, ()| body.into_command());
@@ -64,16 +65,19 @@ pub const RECEIVE_TRANSFER: Write<TransferId, TransferReceipt, Transfer> =
         .body(Optional)
         .summary("receiveTransfer", "Receive a transfer, fully or partially")
         .responds("The transfer.")
-        .refuses(&[ON_TRANSFER, &[UnknownItem, OverReceipt, RecordChanged, IdempotencyKeyRequired]])
+        .refuses(&[
+            ON_TRANSFER,
+            &[UnknownItem, OverReceipt, RecordChanged, IdempotencyKeyRequired, InvalidCatalogItem],
+        ])
         .command(|body, transfer| Ok(body.into_command(transfer)));
 
 pub const CHANGE_TRANSFER: Write<TransferId, TransferChange, Transfer> =
     route("PATCH", "/transfers/{transferId}", STOCK, Named)
         .label("transfers/change")
         .batch_op("changeTransfer")
-        .summary("changeTransfer", "Change when goods are expected, or a delivery's quantity")
+        .summary("changeTransfer", "Change when goods are expected, or a delivery's quantity or cost")
         .responds("The transfer.")
-        .refuses(&[ON_TRANSFER, &[QuantityOutOfRange]])
+        .refuses(&[ON_TRANSFER, &[QuantityOutOfRange, InvalidCatalogItem]])
         .command(TransferChange::into_command);
 
 pub const CLOSE_TRANSFER: Write<TransferId, TransferClosure, Transfer> =

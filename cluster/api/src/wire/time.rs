@@ -134,6 +134,18 @@ fn parse_unpadded_utc(text: &str) -> Option<i64> {
     (0..=9999).contains(&time.year()).then(|| time.and_utc().timestamp_millis())
 }
 
+/// Formats a day that is counted from 1 January 1970, as in `2026-11-24`.
+#[must_use]
+pub fn date(day: i64) -> String {
+    rfc3339(UtcMillis(day.saturating_mul(86_400_000))).split('T').next().unwrap_or_default().to_owned()
+}
+
+/// The inverse of [`date`].
+#[must_use]
+pub fn parse_date(text: &str) -> Option<i64> {
+    parse(&format!("{text}T00:00:00Z")).map(|start| start.0.div_euclid(86_400_000))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

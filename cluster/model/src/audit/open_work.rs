@@ -94,7 +94,8 @@ impl OpenWork {
         }
         if movement.kind == MovementKind::Shortfall {
             let sum = self.shortfalls.entry(movement.item.clone()).or_default();
-            *sum = sum.saturating_add(movement.qty.unsigned_abs());
+            // Goods can turn up whose loss was trimmed, or was booked under an item that has been merged since.
+            *sum = sum.saturating_add_signed(movement.qty);
         }
         Ok(())
     }

@@ -216,7 +216,9 @@ pub(super) fn may_change_low_stock_level(movement: &Movement) -> bool {
 fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let qty = movement.qty;
     let possible = match movement.kind {
-        MovementKind::Adjusted | MovementKind::Counted | MovementKind::Expected => true,
+        MovementKind::Adjusted | MovementKind::Counted | MovementKind::Expected | MovementKind::Shortfall => {
+            true
+        }
         MovementKind::Policy | MovementKind::Retired | MovementKind::Reactivated => qty == 0,
         MovementKind::Reversed => match (movement.reversal()?.kind, reopened_kind(movement)) {
             (MovementKind::Confirmed | MovementKind::WrittenOff, _)

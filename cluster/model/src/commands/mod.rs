@@ -18,6 +18,7 @@
 //! | `pairing` | hand-overs, returns and receipts, which several systems may report |
 //! | `events` | sales and other store events, voids, and the reversal command |
 //! | `merging` | merging one item into another |
+//! | `periods` | the time zone, and closing the books |
 //! | `stores` | stores' records, heartbeats and groups |
 //! | `registry` | subscriptions and dead letters |
 //! | `keys` | API keys and enrolments |
@@ -39,6 +40,7 @@ pub mod merging;
 pub mod orders;
 pub mod pairing;
 pub mod payments;
+pub mod periods;
 pub mod prelude;
 pub mod properties;
 pub mod refunds;

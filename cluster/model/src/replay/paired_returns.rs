@@ -5,7 +5,7 @@
 use crate::commands::booking::lines::part_of;
 use crate::commands::orders::returns::OrderReturn;
 use crate::commands::prelude::*;
-use crate::tables::recent::events::{EventKind, Report, Sender};
+use crate::tables::recent::events::{EventKind, Particulars, Report, Sender};
 use crate::tables::recent::keys::DerivedId;
 
 impl Inventory {
@@ -125,7 +125,7 @@ impl Inventory {
             let report = Report {
                 goods: self.reported_goods(&event),
                 occurred_at: Some(occurred_at),
-                is_store_assumed: request.to.is_none(),
+                particulars: if request.to.is_none() { Particulars::StoreAssumed } else { Particulars::None },
                 ..Report::new(&store, None, by, EventKind::Return(Some(order)))
             };
             let id = DerivedId::Return(self.clock.last_seq, &store).get();

@@ -2,7 +2,7 @@
 //! gets no movement, so a row's latest count is either a movement or an entry in an agreement.
 
 use crate::tables::RowSlot;
-use crate::tables::agreements::{Agreement, AgreementPlace};
+use crate::tables::agreements::{Agreement, AgreementPlace, AgreementTerms};
 use crate::{
     AgreedRowView, AgreedRows, AgreementView, CountTime, Inventory, ItemId, RunId, Scan, StoreId, UtcMillis,
 };
@@ -42,11 +42,12 @@ impl Inventory {
         item: Option<&ItemId>,
     ) -> Vec<AgreementView> {
         let view = |agreement: &Agreement| {
+            let AgreementTerms { recorded_at, recorded_at_utc, .. } = agreement.terms;
             run.is_none_or(|run| run == agreement.run).then(|| AgreementView {
                 run: agreement.run,
                 store: agreement.store.clone(),
                 occurred_at: agreement.terms.occurred_at,
-                recorded_at: agreement.terms.recorded_at.to_utc(self.clock.utc().1),
+                recorded_at: recorded_at_utc.unwrap_or_else(|| recorded_at.to_utc(self.clock.utc().1)),
                 rows: agreement.row_count(),
                 withdrawn_rows: agreement.terms.withdrawn_rows,
             })

@@ -18,6 +18,7 @@ pub mod lookup;
 mod memory;
 mod off_sale;
 pub mod orders;
+mod periods;
 mod prefetch;
 mod read;
 mod renaming;
@@ -42,7 +43,7 @@ pub use lookup::reversal::{ReversalQuery, RowHead};
 pub use orders::rerouting::RerouteSearches;
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
-pub use stocktakes::{LineQuery, LineScan, PlannedCount};
+pub use stocktakes::{LineQuery, LineScan, PlannedCount, early_count_time};
 
 use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;

@@ -378,6 +378,7 @@ impl Inventory {
                 tagged: TaggedTransfer {
                     reports: PackedReports::default(),
                     version: self.transfer_version(transfer),
+                    lost_at: None,
                     ..transfer.tagged.clone()
                 },
                 ..transfer.detail.as_deref().cloned().unwrap_or_default()

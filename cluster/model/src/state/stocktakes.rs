@@ -14,11 +14,21 @@ use crate::tables::{Row, signed};
 use crate::version::Rules;
 use crate::{
     CountLookup, CountQuery, CountResult, Counter, Inventory, ItemId, LineCursor, Moment, Record, Repetition,
-    RunId, Scan, Seq, StocktakeId, StocktakeLine, StocktakeView, StoreId, Tally,
+    RowHistory, RunId, Scan, Seq, StocktakeId, StocktakeLine, StocktakeStatus, StocktakeView, StoreId, Tally,
+    UtcMillis,
 };
 
 /// The number of items, tallies or stocktakes that one call examines, which takes about a millisecond.
 const MAX_EXAMINED: usize = 1024;
+
+/// When the counting began, if that was before the stocktake was opened. It follows the tallies until posting fixes it.
+pub fn early_count_time(stocktake: &Stocktake, rules: Rules) -> Option<UtcMillis> {
+    if stocktake.header.status == StocktakeStatus::Open && rules.zeroing_follows_tallies {
+        stocktake.first_early_tally()
+    } else {
+        stocktake.counted_at
+    }
+}
 
 /// The count that posting books for an item.
 #[derive(Clone, Copy)]
@@ -30,7 +40,7 @@ pub struct PlannedCount {
 
 impl PlannedCount {
     /// Sums an item's tallies and dates the count: at the last tally on the sales floor, because sales happen there, otherwise at the last
-    /// tally. An uncounted row is dated at the stocktake's opening, so that goods which have arrived since then are kept.
+    /// tally. An uncounted row is dated at the start of the counting, so that goods which have arrived since then are kept.
     pub fn of(stocktake: &Stocktake, item: &ItemId, rules: Rules) -> Self {
         Self::of_tallies(stocktake, item, &Vec::from_iter(stocktake.tallies_of(item)), rules)
     }
@@ -44,7 +54,9 @@ impl PlannedCount {
             })
         };
         let decisive = tallies.iter().max_by_key(|tally| (is_on_floor(tally), tally.occurred));
-        let occurred = decisive.map_or(stocktake.header.opened, |tally| tally.occurred);
+        let began =
+            early_count_time(stocktake, rules).map_or(stocktake.header.opened, |at| Moment { at, seq: None });
+        let occurred = decisive.map_or(began, |tally| tally.occurred);
         // Late tallies correct an earlier count, which would supersede a count dated before it.
         let earliest = stocktake.late().get(item).and_then(|late| late.earlier_count);
         Self {
@@ -71,6 +83,8 @@ pub struct LineQuery {
     booked: Option<CountQuery>,
     /// The look-ups at the first tally and at the last, if their times differ.
     span: Option<Box<[CountQuery; 2]>>,
+    /// The look-up of the store's oldest row, if this row is uncounted and the counting preceded the opening.
+    oldest_row: Option<Box<CountQuery>>,
 }
 
 /// A part of a stocktake's lines.
@@ -96,8 +110,22 @@ impl LineQuery {
     }
 
     /// Runs the look-up that booking the item's count needs. Only `read` fails.
-    pub fn lookup<E>(&self, read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
-        self.count.run(read)
+    pub fn lookup<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
+        let mut lookup = self.count.run(&mut read)?;
+        if let CountLookup::Past(past) = &mut lookup
+            && self.is_new_stock(&mut read)?
+        {
+            past.history = RowHistory::CreatedLater;
+        }
+        Ok(lookup)
+    }
+
+    /// Whether this is an uncounted row that began with stock after the counting, which zeroing leaves alone. In a store whose rows are
+    /// all newer than the count, opening stock is the old system's balance, and the count corrects it.
+    fn is_new_stock<E>(&self, read: &mut impl FnMut(Seq) -> Result<Record, E>) -> Result<bool, E> {
+        let Some(oldest_row) = &self.oldest_row else { return Ok(false) };
+        Ok(self.count.later_opening(read)?.is_some_and(|units| units > 0)
+            && oldest_row.later_opening(read)?.is_none())
     }
 
     /// If this line is superseded only by repetitions, returns the latest of them, which the leader must withdraw first.
@@ -107,6 +135,9 @@ impl LineQuery {
     ) -> Result<Option<Repetition>, E> {
         let agreed = self.agreed_with.map(Repetition::Agreed);
         let Some(booked) = &self.booked else { return Ok(None) };
+        if self.is_new_stock(&mut read)? {
+            return Ok(None);
+        }
         // If no count with a movement is later, only an agreement (an import that matched the balance) can be, and that is a repetition.
         if !booked.is_superseded() {
             return Ok(agreed.filter(|_| self.count.is_superseded()));
@@ -130,7 +161,9 @@ impl LineQuery {
         if line.result.is_some() {
             return Ok(line);
         }
-        if self.count.is_superseded() && self.repetition(&mut read)?.is_none() {
+        if self.is_new_stock(&mut read)?
+            || (self.count.is_superseded() && self.repetition(&mut read)?.is_none())
+        {
             line.result = Some(CountResult::Superseded);
         } else if let Some(changed_after) = self.count.changed_after(&mut read)? {
             let expected = line.on_hand.saturating_sub(changed_after);
@@ -320,12 +353,13 @@ impl Inventory {
             Some(CountResult::Booked { expected, variance, .. }) => (Some(expected), Some(variance)),
             Some(CountResult::Superseded | CountResult::Failed) | None => (None, None),
         };
+        let is_early = planned.occurred.at < stocktake.header.opened.at;
         let line = StocktakeLine {
             item: item.clone(),
             name: self.catalog.get(item).and_then(|entry| entry.name),
             tallies,
             counted: planned.tallied,
-            counted_at: planned.tallied.map(|_| planned.occurred.at),
+            counted_at: (planned.tallied.is_some() || is_early).then_some(planned.occurred.at),
             on_hand: row.map_or(0, |ix| self.rows.get(ix).on_hand()),
             expected,
             variance,
@@ -337,6 +371,10 @@ impl Inventory {
         let agreed_with = row.and_then(|ix| self.latest_agreement(ix)).map(|it| self.agreements.get(it).run);
         let booked = (planned.tallied.is_some() || stocktake.ignores_repetitions)
             .then(|| self.slot_query(row, Some(planned.occurred.at), planned.occurred.seq));
-        LineQuery { line, planned, count: query(planned.occurred), agreed_with, booked, span }
+        let oldest_row = (is_early && planned.tallied.is_none()).then(|| {
+            let oldest = self.store_rows_after(store, None).next().map(|(_, ix)| ix);
+            Box::new(self.slot_query(oldest, Some(planned.occurred.at), None))
+        });
+        LineQuery { line, planned, count: query(planned.occurred), agreed_with, booked, span, oldest_row }
     }
 }

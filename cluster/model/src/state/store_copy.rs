@@ -62,28 +62,14 @@ impl Inventory {
         (is_in_transit && view.to == *store).then_some((transfer.made_seq, view))
     }
 
-    /// For each item that a store has ever stocked, the last movement and on-hand quantity of its row and its aliases' rows. Reports walk
-    /// the ledger back from these. Examines `limit` rows from position `from`.
-    #[must_use]
-    pub fn row_heads(
+    /// The item and the stock on hand of every row that a store has ever had, oldest first, from the position `from` on.
+    pub fn past_and_present_rows(
         &self,
         store: &StoreId,
         from: usize,
-        limit: usize,
-    ) -> Scan<(ItemId, Vec<(crate::Seq, i64)>)> {
+    ) -> impl Iterator<Item = (&ItemId, i64)> + use<'_> {
         let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
-        let of_item = |(position, &slot): (usize, &crate::tables::slots::RowSlot)| {
-            let ids = self.ids_of(self.item_on(slot));
-            let slots = Vec::from_iter(ids.iter().filter_map(|id| self.row_slot(store, id)));
-            let heads =
-                slots.iter().map(|&ix| (crate::Seq(self.rows.get(ix).last_seq), self.rows.get(ix).on_hand()));
-            // List each item once, at its oldest slot, whose position a merge does not change.
-            (slots.iter().min() == Some(&slot))
-                .then(|| (position as u64 + 1, (ids[0].clone(), heads.collect())))
-        };
-        let end = from.saturating_add(limit);
-        let items = roster.iter().enumerate().take(end).skip(from).filter_map(of_item);
-        Scan::new(items.collect(), (end < roster.len()).then_some(end as u64))
+        roster.iter().skip(from).map(|&slot| (self.item_on(slot), self.rows.get(slot).on_hand()))
     }
 
     /// The units that other stores have shipped to a row and that have not arrived, including blocked ones.

@@ -97,6 +97,7 @@ impl Inventory {
                 Class::Marks | Class::Documents | Class::Deliveries => (280, 50),
                 Class::RunChanges => (170, 180),
                 Class::Launches => (300, 300),
+                Class::Books => (200, 130),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line
         };

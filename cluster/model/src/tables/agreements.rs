@@ -22,9 +22,12 @@ tagged! {
         1 => pub occurred_at: UtcMillis,
         /// The ledger's last record when the agreement was created.
         2 => pub through: Seq,
+        /// Its retention is measured from this time.
         3 => pub recorded_at: ClusterTime,
         4 => pub actor: Option<Actor>,
         5 => pub withdrawn_rows: u64,
+        /// `recorded_at` in UTC. Cluster time stops during downtime, so a later offset would give another result.
+        6 => pub recorded_at_utc: Option<UtcMillis>,
     }
 }
 
@@ -161,6 +164,15 @@ impl Agreements {
             let new = if is_set { old | bits } else { old & !bits };
             agreement.words[index] = new;
             *sum = sum.wrapping_sub(word_digest(id, index, old)).wrapping_add(word_digest(id, index, new));
+        }
+    }
+
+    /// Stores in UTC when each agreement was recorded, according to the current offset.
+    pub fn pin_times(&mut self, sum: &mut u128, utc_offset_ms: i64) {
+        for agreement in self.0.iter_mut().flatten().map(Arc::make_mut) {
+            *sum = sum.wrapping_sub(agreement.terms_digest());
+            agreement.terms.recorded_at_utc = Some(agreement.terms.recorded_at.to_utc(utc_offset_ms));
+            *sum = sum.wrapping_add(agreement.terms_digest());
         }
     }
 

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use crate::codec::tagged::tagged;
 use crate::types::stores::reporter::PackedReports;
 use crate::{
-    Actor, ArchiveId, EventId, Fulfillment, HoldId, ItemId, LetterBody, Line, OrderPart, Original, Reason,
-    Reference, Reporter, RowKey, Seq, StoreId, codec,
+    Actor, ArchiveId, Cost, EventId, Fulfillment, HoldId, ItemId, LetterBody, Line, OrderPart, Original,
+    Reason, Reference, Reporter, RowKey, Seq, StoreId, codec,
 };
 
 /// What physically happened.
@@ -73,6 +73,10 @@ tagged! {
         23 => pub is_whole: bool,
         /// Whether a receipt came on a row's route and named no reporter. It then has a total of its own, whatever `reporter` says.
         24 => pub is_row_receipt: bool,
+        /// The invoice cost that a receipt states.
+        25 => pub cost: Option<Cost>,
+        /// For a receipt that states no cost, that of another report of the same goods.
+        26 => pub paired_cost: Option<Cost>,
     }
 }
 

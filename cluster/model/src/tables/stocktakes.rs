@@ -30,6 +30,8 @@ pub enum StocktakeRecord {
     Blind,
     /// Book entries that repeat the books do not pass for a count of the items that this stocktake leaves out.
     IgnoresRepetitions,
+    /// The time of the first tally when the stocktake was posted, if that precedes the opening. Late tallies do not change it.
+    CountedAt(UtcMillis),
 }
 
 /// An item whose tallies have changed since posting began.
@@ -62,6 +64,9 @@ pub struct Stocktake {
     pub category: Option<crate::Reference>,
     pub is_blind: bool,
     pub ignores_repetitions: bool,
+    pub counted_at: Option<UtcMillis>,
+    /// The number of tallies at each time before the opening, without withdrawn ones. It is derived from `tallies`.
+    early_tallies: Arc<BTreeMap<UtcMillis, u32>>,
     items: Arc<BTreeSet<ItemId>>,
     /// The tallies by [`tally_key`], in the form of [`pack_tally`].
     tallies: PackedMap,
@@ -85,6 +90,8 @@ impl Stocktake {
             category: None,
             is_blind: false,
             ignores_repetitions: false,
+            counted_at: None,
+            early_tallies: Arc::default(),
             items: Arc::default(),
             tallies: PackedMap::default(),
             item_of: PackedMap::default(),
@@ -138,6 +145,25 @@ impl Stocktake {
         self.packed_tallies(item)
             .filter(|(_, value)| is_live(value))
             .map(|(key, value)| unpack_tally(key, value))
+    }
+
+    /// The time of the first tally that is not withdrawn, if it precedes the opening, as on a paper sheet that is typed in later.
+    pub fn first_early_tally(&self) -> Option<UtcMillis> {
+        self.early_tallies.keys().next().copied()
+    }
+
+    /// Updates `early_tallies` for a tally that is stored, or that another one replaces.
+    fn index_tally(&mut self, tally: &Tally, is_stored: bool) {
+        let at = tally.occurred.at;
+        if tally.withdrawn || at >= self.header.opened.at {
+            return;
+        }
+        let times = Arc::make_mut(&mut self.early_tallies);
+        let tallies = times.entry(at).or_default();
+        *tallies = if is_stored { *tallies + 1 } else { *tallies - 1 };
+        if *tallies == 0 {
+            times.remove(&at);
+        }
     }
 
     pub fn is_counted(&self, item: &ItemId) -> bool {
@@ -209,6 +235,7 @@ impl Stocktake {
             .chain(self.category.clone().map(StocktakeRecord::Category))
             .chain(self.is_blind.then_some(StocktakeRecord::Blind))
             .chain(self.ignores_repetitions.then_some(StocktakeRecord::IgnoresRepetitions))
+            .chain(self.counted_at.map(StocktakeRecord::CountedAt))
             .chain(self.items.iter().cloned().map(StocktakeRecord::Item))
             .chain(tallies.map(|(key, value)| StocktakeRecord::Tally(item_in(key), unpack_tally(key, value))))
             .chain(results.map(|(item, result)| StocktakeRecord::Result(stored_id(item), decode(result))))
@@ -218,7 +245,8 @@ impl Stocktake {
 
     /// The number of records that are not the header.
     pub fn line_records(&self) -> usize {
-        let flags = [self.category.is_some(), self.is_blind, self.ignores_repetitions];
+        let flags =
+            [self.category.is_some(), self.is_blind, self.ignores_repetitions, self.counted_at.is_some()];
         let scope = self.items.len() + flags.into_iter().map(usize::from).sum::<usize>();
         scope + self.item_of.len() + self.results.len() + self.counters.len() + self.late.len()
     }
@@ -235,6 +263,7 @@ impl Stocktake {
             }
             StocktakeRecord::IgnoresRepetitions => std::mem::replace(&mut self.ignores_repetitions, true)
                 .then_some(StocktakeRecord::IgnoresRepetitions),
+            StocktakeRecord::CountedAt(at) => self.counted_at.replace(at).map(StocktakeRecord::CountedAt),
             StocktakeRecord::Item(item) => {
                 Arc::make_mut(&mut self.items).replace(item).map(StocktakeRecord::Item)
             }
@@ -244,8 +273,10 @@ impl Stocktake {
                 let old = self.item_of.set(id, Some(bytes(&item))).and_then(|old_item| {
                     let key = tally_key(&old_item, id);
                     let old_tally = unpack_tally(&key, &self.tallies.set(&key, None)?);
+                    self.index_tally(&old_tally, false);
                     Some(StocktakeRecord::Tally(item_in(&key), old_tally))
                 });
+                self.index_tally(&tally, true);
                 self.tallies.set(&tally_key(bytes(&item), id), Some(&pack_tally(&tally)));
                 old
             }

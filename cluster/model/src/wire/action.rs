@@ -10,6 +10,10 @@ use crate::commands::catalog::set_stop_sale::SetStopSale;
 use crate::commands::keys::expire_secrets::ExpireSecrets;
 use crate::commands::keys::rotate::RotateKey;
 use crate::commands::merging::merge::MergeItem;
+use crate::commands::periods::advance::AdvancePeriod;
+use crate::commands::periods::close::ClosePeriod;
+use crate::commands::periods::reopen::ReopenPeriod;
+use crate::commands::periods::set_time_zone::SetTimeZone;
 use crate::commands::refunds::charge_back::ChargeBack;
 use crate::commands::refunds::dismiss::DismissRefund;
 use crate::commands::refunds::release::ReleaseRefund;
@@ -23,8 +27,9 @@ use crate::commands::stores::put::PutStore;
 use crate::commands::transfers::amend::AmendDelivery;
 use crate::commands::transfers::ship_request::ShipRequest;
 use crate::{
-    Actor, AgreedRows, Amount, Command, CommandOptions, ItemId, Merge, OrderId, Owed, PaymentId, Quantity,
-    Reason, RefundId, RunId, ScaleLabel, SecretHash, StoreChange, StoreId, TransferId, UtcMillis,
+    Actor, AgreedRows, Amount, Command, CommandOptions, ItemId, Merge, OrderId, Owed, PaymentId,
+    PeriodAction, Quantity, Reason, RefundId, RunId, ScaleLabel, SecretHash, StoreChange, StoreId,
+    TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -164,6 +169,10 @@ pub enum Action {
         /// The item, which has a catalog entry or a row.
         item: ItemId,
     },
+    /// Sets the chain's time zone, by its IANA name.
+    SetTimeZone(crate::Reference),
+    /// Closes or reopens a period.
+    Period(PeriodAction),
 }
 
 impl From<Action> for Command {
@@ -195,6 +204,8 @@ impl Action {
             | Self::ExpireSecrets { .. }
             | Self::Agree(_)
             | Self::WithdrawAgreement { .. }
+            | Self::SetTimeZone(_)
+            | Self::Period(_)
             | Self::PauseWriteBack { .. } => Accepts::ByTarget,
             Self::SetLaunch { .. }
             | Self::EndLaunch { .. }
@@ -225,6 +236,7 @@ impl Action {
             | Self::SetStopSale { .. }
             | Self::ShipRequest { .. } => 9,
             Self::SetLaunch { .. } | Self::EndLaunch { .. } => 10,
+            Self::SetTimeZone(_) | Self::Period(_) => 11,
         }
     }
 
@@ -249,8 +261,9 @@ impl Action {
             Self::DismissRefund { order, refund: ref owed } => run(&DismissRefund { order, owed }),
             Self::AmendDelivery { transfer, qty, expected_at } => run(&AmendDelivery {
                 transfer,
-                qty: qty.get(),
+                qty: (!options.tagged.keeps_qty).then_some(qty.get()),
                 expected_at,
+                cost: options.tagged.cost,
                 conditions: options.conditions(),
             }),
             Self::ShipRequest { transfer, qty } => run(&ShipRequest { transfer, qty }),
@@ -270,6 +283,12 @@ impl Action {
             Self::PauseWriteBack { ref store, paused } => run(&PauseWriteBack { store, paused }),
             Self::PutStore { ref store, ref change } => run(&PutStore { store, change }),
             Self::DeleteStore { ref store } => run(&DeleteStore { store }),
+            Self::SetTimeZone(ref name) => run(&SetTimeZone { name }),
+            Self::Period(PeriodAction::Close { through, accepts_loss, ref bounds }) => {
+                run(&ClosePeriod { through, accepts_loss, bounds: bounds.as_ref() })
+            }
+            Self::Period(PeriodAction::Reopen { through }) => run(&ReopenPeriod { through }),
+            Self::Period(PeriodAction::Advance { close, ref step }) => run(&AdvancePeriod { close, step }),
         }
     }
 }

@@ -241,6 +241,7 @@ impl Command {
                     at_once: matches!(self.plain(), Self::Transfer { at_once: true, .. }),
                     is_request: tagged.requested,
                     notice,
+                    cost: tagged.cost.as_ref(),
                     reason: reason.as_ref(),
                     reference: reference.as_ref(),
                     sent_hash,

@@ -7,8 +7,8 @@ use crate::commands::catalog::stopped_sales::ReportedSale;
 use crate::commands::{Attribution, Timing};
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{
-    Command, Description, FactKind, ItemRef, OrderAction, Refusal, Request, Rerouting, RowKey, RunId,
-    StoreEventKind, StoreId,
+    Command, Description, FactKind, ItemRef, OrderAction, ReceiptKind, Refusal, Request, Rerouting, RowKey,
+    RunId, StoreEventKind, StoreId,
 };
 
 /// What a request states besides its command.
@@ -57,6 +57,7 @@ impl Request {
                 is_row_receipt: tagged.row_receipt,
                 recorded_reporter: tagged.reporter,
                 order_reference: tagged.order_reference.as_ref(),
+                cost: tagged.cost.as_ref().filter(|_| self.command.receives_delivery()),
                 ..Attribution::default()
             },
             timing: options.timing(),
@@ -114,6 +115,20 @@ impl Command {
     /// Whether the command reports that payments of its order were charged back.
     pub(crate) fn has_chargebacks(&self) -> bool {
         !self.options().charged_back.is_empty()
+    }
+
+    /// Whether the command reports the arrival of a delivery or a transfer, as opposed to a customer's return.
+    fn receives_delivery(&self) -> bool {
+        let is_delivery = |kind| matches!(kind, FactKind::Receipt(_, ReceiptKind::Delivery));
+        match self.plain() {
+            Self::ReceiveTransfer { .. } => true,
+            Self::StoreEvent(event) => match event.kind {
+                StoreEventKind::Receipt { .. } => true,
+                StoreEventKind::Scan { kind, .. } => is_delivery(kind),
+                _ => false,
+            },
+            _ => self.fact().is_some_and(|fact| is_delivery(fact.kind)),
+        }
     }
 
     /// The sale that the command reports, as its store has named it.

@@ -159,6 +159,10 @@ tagged! {
         45 => pub row_receipt: bool,
         /// If set, a command is refused unless [`crate::Inventory::record_version`] has this value.
         52 => pub if_record_version: Option<u64>,
+        /// The invoice cost of a supplier's delivery or of a receipt.
+        53 => pub cost: Option<crate::Cost>,
+        /// Whether [`crate::Action::AmendDelivery`] ignores its quantity, and changes only the delivery's other fields.
+        54 => pub keeps_qty: bool,
     }
 }
 

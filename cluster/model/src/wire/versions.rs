@@ -132,7 +132,13 @@ impl OrderAction {
 impl TaggedOptions {
     /// The model version that the options need, if any is set.
     const fn model_version(&self) -> u32 {
-        if self.if_record_version.is_some() || self.refund_failed || self.item_patch.is_some() {
+        if self.cost.is_some()
+            || self.keeps_qty
+            || self.if_record_version.is_some()
+            || self.refund_failed
+            || self.item_patch.is_some()
+            || matches!(&self.item_details, Some(details) if details.needs_version_11())
+        {
             11
         } else if self.if_short.is_some()
             || !self.expected_lines.is_empty()

@@ -167,6 +167,7 @@ impl Shop {
             "stocktake_lines" => self.stocktake_lines(args)?,
             "rows" => self.rows(args)?,
             "history" => self.history(&args.row()?),
+            "arrivals" => show::arrivals(&self.ledger, &args.row()?),
             "blind" => self.live.is_stocktake_blind(stocktakes::id(args)?).to_string(),
             "letter_counts" => {
                 let [failures, notices] =

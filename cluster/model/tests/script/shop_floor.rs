@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_model::{
-    Command, CommandOptions, ExpectedLine, FactKind, ItemId, ItemRef, Line, ReceiptKind, Reverse, RowKey,
-    Seq, SignalBasis, StoreEvent, StoreEventKind, StoreId, UtcMillis,
+    Command, CommandOptions, Cost, ExpectedLine, FactKind, ItemId, ItemRef, Line, ReceiptKind, Reverse,
+    RowKey, Seq, SignalBasis, StoreEvent, StoreEventKind, StoreId, UtcMillis,
 };
 
 use super::args::{self, Args, Failure};
@@ -136,6 +136,11 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     options.tagged.merge = args.flag("merged");
     options.tagged.paid = args.flag("already_paid");
     options.tagged.row_receipt = args.flag("row_receipt");
+    if let Some(amount) = args.amount_of("invoice")? {
+        options.tagged.cost =
+            Some(Cost::new(amount, args.parse::<u64>("invoice_per")?.unwrap_or(1).try_into()?));
+    }
+    options.tagged.keeps_qty = args.flag("keeps_qty");
     options.tagged.no_deadline = args.flag("no_deadline");
     options.tagged.is_default_ttl = args.flag("default_ttl");
     options.tagged.no_reacquire = args.flag("no_reacquire");

@@ -1,14 +1,18 @@
-//! The script commands for stores' records, stop-sales, launches, transfer requests and the details of catalog entries.
+//! The script commands for stores' records, stop-sales, launches, transfer requests, periods and the details of catalog entries.
 
 use std::error::Error;
 use std::str::FromStr;
 
 use holdfast_model::{
-    Action, Command, Inventory, ItemDetails, ItemPatch, RerouteSearches, StoreChange, UtcMillis,
+    Action, Amount, Command, Cost, Inventory, ItemDetails, ItemPatch, PeriodAction, PeriodBounds, PeriodStep,
+    RerouteSearches, StoreChange, UtcMillis,
 };
 
 use super::args::{Args, Failure, number};
 use super::show::Show;
+
+/// The length of a day in the scripts on periods.
+const DAY_MS: i64 = 10_000;
 
 /// The command that `name` stands for, or `None` if it is not a command of the model.
 pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> {
@@ -36,6 +40,28 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             transfer: args.transfer()?,
             qty: args.more().map(|qty| number(&qty)).transpose()?,
         },
+        "time_zone" => Action::SetTimeZone(args.word("a zone")?.parse()?),
+        "close_period" => {
+            let through: i64 = args.word("a day")?.parse()?;
+            let (time_zone, end) = ("Europe/Madrid".parse()?, UtcMillis((through + 1) * DAY_MS - 1));
+            let bounds = Some(PeriodBounds { time_zone, end, trimmed_until: None });
+            Action::Period(PeriodAction::Close { through, accepts_loss: false, bounds })
+        }
+        "reopen" => Action::Period(PeriodAction::Reopen { through: args.word("a day")?.parse()? }),
+        "advance" => {
+            let close = number(&args.word("a close")?)?;
+            let mut averages = Vec::new();
+            while let Some(item) = args.more() {
+                let amount = Amount::new(number(&args.word("an average")?)?, "EUR".parse()?)?;
+                averages.push((item.parse()?, amount.into()));
+            }
+            let step = match args.flag("seal") {
+                true => PeriodStep::Seal { parts: 1, first_movement_at: None },
+                false if averages.is_empty() => PeriodStep::Continue,
+                false => PeriodStep::Averages(0, averages),
+            };
+            Action::Period(PeriodAction::Advance { close, step })
+        }
         _ => return Ok(None),
     };
     Ok(Some(action.into()))
@@ -44,7 +70,12 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
 pub fn item_details(args: &mut Args) -> Result<Option<ItemDetails>, Failure> {
     let mut details = ItemDetails::default();
     (details.category, details.supplier) = (changed(args, "category")?, changed(args, "supplied_by")?);
-    details.cost = args.amount_of("cost")?.map(Some).or(args.flag("no_cost").then_some(None));
+    let per = args.parse::<u64>("cost_per")?.unwrap_or(1).try_into()?;
+    let cost = args.amount_of("cost")?.map(|amount| Cost::new(amount, per));
+    if args.flag("no_cost") || cost.is_some() {
+        details.set_cost(cost);
+    }
+    details.replaces_later_costs = args.flag("replace_later");
     details.cost_from = args.parse("cost_from")?.map(UtcMillis);
     Ok((details != ItemDetails::default()).then_some(details))
 }
@@ -82,7 +113,13 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<S
         "costs" => {
             let tags = inventory.item_tags(&args.word("an item")?.parse()?);
             let costs = tags.costs().into_iter().map(|(from, cost)| {
-                format!("{} from {}", cost.map_or_else(|| "none".to_owned(), |cost| cost.show()), from.0)
+                let per =
+                    cost.filter(|cost| cost.is_exact()).map_or_default(|cost| format!(" per {}", cost.per()));
+                format!(
+                    "{}{per} from {}",
+                    cost.map_or_else(|| "none".to_owned(), |cost| cost.amount().show()),
+                    from.0
+                )
             });
             vec![Vec::from_iter(costs).join(", ")]
         }

@@ -88,7 +88,7 @@ fn change_of(movement: &Movement) -> Option<Change> {
             booking(BookingKind::Import)
         }
         Kind::Adjusted if movement.qty > 0 => booking(BookingKind::Addition),
-        Kind::Shortfall => booking(BookingKind::Shortfall),
+        Kind::Shortfall if movement.qty > 0 => booking(BookingKind::Shortfall),
         Kind::Counted if movement.is_already_counted_correction() => Some(Change::Late),
         Kind::Counted if is_superseded(movement) => None,
         Kind::Counted if is_import() => booking(BookingKind::Import).filter(|_| movement.qty != 0),

@@ -83,10 +83,10 @@ fn state_of(
     Some(RowState {
         on_hand: row.on_hand(),
         backorders: row.policy.backorder_limit.saturating_add(row.detail.preordered),
-        piece: entry.unit.map_or(1.0, |unit| 10_f64.powi(unit.decimals().into())),
+        piece: entry.unit.as_ref().map_or(1.0, |unit| 10_f64.powi(unit.decimals().into())),
         is_sale_stopped: row.detail.sale_stopped || row.retired,
         overdue: overdue.get(&row.row.item).copied(),
-        cost: entry.cost.map(|cost| cost.minor_units() as f64),
+        cost: entry.exact_cost().map(|cost| cost.amount().minor_units() as f64 / cost.per() as f64),
         weight: 1.0,
         item: row.row.item,
     })

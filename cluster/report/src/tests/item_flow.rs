@@ -1,20 +1,52 @@
 //! An item's figures for a period agree with its balances and with the report of losses.
 
-use holdfast_api::ItemFigures;
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+
+use holdfast_api::{ItemFigures, ItemMerge};
 use holdfast_model::MODEL_VERSION;
 
 use super::*;
+use crate::books::{
+    Averages, Block, Condensed, PeriodQuery, Poster, Posting, PostingSource, RowPeriod, StoreFlow, item_lines,
+};
 
-pub fn periods(shop: &Shop, store: &str, first: i64, last: i64) -> Vec<ItemPeriod> {
-    let times = Zone::UTC.times_of(Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
-    let mut flow = StoreFlow::new(store.parse().unwrap(), times);
-    assert_eq!(flow.load(&shop.inventory, 0, 100, None), None);
-    for movement in shop.ledger.iter().rev().filter_map(Record::movement) {
-        if flow.needs(movement.at_utc) {
-            flow.add(movement, shop);
-        }
+/// A store's postings. The ledger's first half is condensed.
+struct Postings(Vec<Posting>, Seq);
+
+impl PostingSource for Postings {
+    type Error = Infallible;
+
+    fn blocks(&self) -> Vec<Block> {
+        Vec::from_iter(BTreeSet::from_iter(self.0.iter().map(|posting| Block::of(posting.at))))
     }
-    flow.finish(shop).map(|(_, item)| item).collect()
+
+    fn condensed(&self, block: Block) -> Result<Option<Condensed>, Infallible> {
+        let covered = self.0.iter().filter(|it| Block::of(it.at) == block && it.seq <= self.1);
+        Ok(Condensed::of(None, covered.cloned().collect()))
+    }
+
+    fn postings(&self, block: Block, after: Seq, visit: impl FnMut(Posting)) -> Result<(), Infallible> {
+        self.0.iter().filter(|it| Block::of(it.at) == block && it.seq > after).cloned().for_each(visit);
+        Ok(())
+    }
+}
+
+pub fn periods(shop: &Shop, store: &str, first: i64, last: i64) -> Vec<RowPeriod> {
+    let times = Zone::UTC.times_of(Day::of(utc(24 * first))..=Day::of(utc(24 * last)));
+    rows(shop, store, times.into(), &mut Averages::default())
+}
+
+pub fn rows(shop: &Shop, store: &str, query: PeriodQuery, averages: &mut Averages) -> Vec<RowPeriod> {
+    let (mut poster, mut postings) = (Poster::default(), Vec::new());
+    for movement in shop.ledger.iter().filter_map(Record::movement) {
+        poster
+            .add(movement, shop, |own, posting| postings.extend((own.as_str() == store).then_some(posting)));
+    }
+    let mut flow = StoreFlow::new(store.parse().unwrap(), query);
+    assert!(!flow.load(&shop.inventory, 100, averages));
+    let Ok(rows) = flow.read(&Postings(postings, Seq(shop.ledger.len() as u64 / 2)), averages);
+    rows
 }
 
 fn flow(shop: &Shop, first: i64, last: i64) -> ItemFigures {
@@ -63,4 +95,50 @@ fn a_request_moves_nothing_until_it_is_shipped() {
     shop.send(&json!({"op": "shipTransfer", "transferId": id, "qty": 4}));
     let shipped = flow(&shop, 1, 1);
     assert_eq!([shipped.opening, shipped.transferred_out, shipped.closing], [20, 4, 16]);
+}
+
+#[test]
+fn a_late_count_takes_effect_at_its_own_time() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.hour = 80;
+    shop.send(&count("later", 75, 18));
+    shop.send(&count("earlier", 30, 18));
+    shop.send(&moved("sale", "SALE", 50, 1));
+    let days = [1, 2, 3].map(|day| flow(&shop, day, day));
+    assert_eq!(days.map(|it| [it.lost, it.found, it.closing]), [[2, 0, 18], [0, 0, 17], [0, 1, 18]]);
+    assert_eq!([figures(&shop, 0).lost_units, figures(&shop, 0).counts], [2, 2]);
+}
+
+#[test]
+fn a_row_has_its_opening_stock_from_the_first_thing_that_occurred_on_it() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.hour = 24 * 40;
+    shop.send(&json!({"op": "createSku", "storeId": "S3", "itemId": "pen", "available": 264}));
+    shop.send(
+        &json!({"op": "count", "storeId": "S3", "itemId": "pen", "counted": 250, "occurredAt": at(30)}),
+    );
+    shop.send(&json!({"op": "sale", "storeId": "S3", "itemId": "pen", "qty": 1}));
+    let days = [0, 1, 40].map(|day| periods(&shop, "S3", day, day)[0].figures);
+    assert_eq!(
+        days.map(|it| [it.opening, it.opening_stock, it.closing]),
+        [[0, 0, 0], [0, 264, 250], [250, 0, 249]]
+    );
+}
+
+#[test]
+fn a_late_sale_of_a_renamed_item_belongs_to_the_id_of_its_time() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.hour = 24 * 20;
+    let merge: ItemMerge = serde_json::from_value(json!({"into": "cup"})).unwrap();
+    shop.apply(merge.into_command("mug".parse().unwrap()));
+    shop.send(&moved("late", "SALE", 5, 3));
+    let lines = |day| {
+        let lines = item_lines(&"S1".parse().unwrap(), periods(&shop, "S1", day, day), utc(24 * day));
+        Vec::from_iter(
+            lines
+                .iter()
+                .map(|(_, it)| format!("{} {} {}", it.item_id, it.figures.corrected, it.figures.closing)),
+        )
+    };
+    assert_eq!([lines(0), lines(20)], [vec!["mug 20 17", "cup 0 0"], vec!["cup 0 17"]]);
 }

@@ -1,21 +1,20 @@
-//! Compares the figures of a period with naive books, which sort all that happened by time and add it up.
+//! Compares the figures of periods with naive books and with the stock that `export rows --at` computes, and closes periods.
 
-use std::collections::BTreeMap;
-
-use holdfast_api::{BatchCommand, ItemMerge, time};
-use holdfast_model::{Key, MODEL_VERSION, UtcMillis};
+use holdfast_api::{StorePeriod, time};
+use holdfast_model::{Action, MODEL_VERSION, PeriodAction, PeriodBounds, PeriodStep, UtcMillis};
+use holdfast_planner::PastStock;
 use serde_json::Value;
 
-use super::item_flow::periods;
+use super::item_flow::{periods, rows};
+use super::naive_books::*;
 use super::*;
-
-const STORES: [&str; 2] = ["S1", "S2"];
-const DAYS: i64 = 6;
-const OPENING: i64 = 50_000;
+use crate::books::{Averages, PeriodQuery, RowPeriod, store_period, valued_entry};
 
 /// The signs of the columns in the sum from `opening` to `closing`.
-const SIGNS: [(&str, i64); 10] = [
+const SIGNS: [(&str, i64); 12] = [
+    ("earlierPeriods", 1),
     ("received", 1),
+    ("priceVariance", -1),
     ("returned", 1),
     ("transferredIn", 1),
     ("transferredOut", -1),
@@ -27,250 +26,7 @@ const SIGNS: [(&str, i64); 10] = [
     ("revaluation", 1),
 ];
 
-#[derive(Clone, Copy)]
-struct Line {
-    at: i64,
-    store: &'static str,
-    item: &'static str,
-    column: &'static str,
-    /// The change of the balance, or the result of a count.
-    qty: i64,
-}
-
-impl Line {
-    fn is_transit(&self) -> bool {
-        matches!(self.column, "transit" | "lostInTransit")
-    }
-}
-
-/// The amounts that are not 0, by currency and field.
-type Amounts = BTreeMap<(String, String), i64>;
-
-#[derive(Default)]
-struct Books {
-    lines: Vec<Line>,
-    costs: BTreeMap<&'static str, BTreeMap<i64, (i64, &'static str)>>,
-}
-
-impl Books {
-    /// The lines of a row by time, with each count turned into its difference.
-    fn of_row(&self, store: &str, item: &str) -> Vec<Line> {
-        let mut lines =
-            Vec::from_iter(self.lines.iter().copied().filter(|it| (it.store, it.item) == (store, item)));
-        lines.sort_by_key(|line| line.at);
-        let mut shelf = 0;
-        for line in lines.iter_mut().filter(|line| !line.is_transit()) {
-            if line.column == "count" {
-                line.qty -= shelf;
-                line.column = if line.qty < 0 { "lost" } else { "found" };
-            }
-            shelf += line.qty;
-        }
-        lines
-    }
-
-    fn balance(&self, store: &str, item: &str, in_transit: bool, until: i64) -> i64 {
-        let lines = self.of_row(store, item).into_iter();
-        lines.filter(|line| line.is_transit() == in_transit && line.at <= until).map(|line| line.qty).sum()
-    }
-
-    fn amounts(&self, store: &str, item: &str, start: i64, end: i64) -> Amounts {
-        let (mut amounts, costs) = (Amounts::new(), &self.costs[item]);
-        let mut add = |field: &str, qty: i64, at: i64| {
-            let (cost, currency) = *costs.range(..=at).next_back().unwrap().1;
-            let value = (qty * cost) as f64 / if item == "cheese" { 1000.0 } else { 1.0 };
-            *amounts.entry((currency.to_owned(), field.to_owned())).or_default() += value.round() as i64;
-        };
-        for line in self.of_row(store, item).iter().filter(|line| (start..=end).contains(&line.at)) {
-            match line.column {
-                "transit" => continue,
-                "openingStock" => add("corrected", line.qty, line.at),
-                "transferCancelled" => add("transferredIn", line.qty, line.at),
-                _ => {}
-            }
-            add(line.column, line.qty.abs(), line.at);
-        }
-        for (in_transit, [opening, revaluation, closing]) in [
-            (false, ["opening", "revaluation", "closing"]),
-            (true, ["inTransitOpening", "inTransitRevaluation", "inTransitClosing"]),
-        ] {
-            add(opening, self.balance(store, item, in_transit, start - 1), start - 1);
-            add(closing, self.balance(store, item, in_transit, end), end);
-            for &from in costs.range(start..=end).map(|(from, _)| from) {
-                let held = self.balance(store, item, in_transit, from - 1);
-                add(revaluation, -held, from - 1);
-                add(revaluation, held, from);
-            }
-        }
-        amounts.retain(|_, amount| *amount != 0);
-        amounts
-    }
-}
-
-/// Sends random commands to the shop, and notes them in the books. The item `jug` is merged into `cup` half way.
-struct Trade {
-    shop: Shop,
-    books: Books,
-    random: u64,
-    /// The transfers in transit: their ids, their departures, their destinations and their open units.
-    transfers: Vec<(String, Line, &'static str, i64)>,
-    reversible: Vec<(Seq, usize)>,
-}
-
-impl Trade {
-    fn run(seed: u64) -> Self {
-        let (shop, (books, transfers, reversible)) = (Shop::new(MODEL_VERSION), Default::default());
-        let mut trade = Self { shop, books, random: seed, transfers, reversible };
-        for item in ["oil", "cheese", "cup", "jug"] {
-            trade.put_cost(item, 635, "EUR", 0);
-            for store in STORES {
-                trade.shop.send(
-                    &json!({"op": "createSku", "storeId": store, "itemId": item, "available": OPENING}),
-                );
-                trade.note(Line { at: utc(0).0, store, item, column: "openingStock", qty: OPENING });
-            }
-        }
-        for hour in 1..24 * DAYS {
-            trade.shop.hour = hour;
-            trade.step();
-            if hour == 12 * DAYS {
-                let merge: ItemMerge =
-                    serde_json::from_value(json!({"into": "cup", "balances": "ADD"})).unwrap();
-                trade.shop.apply(merge.into_command("jug".parse().unwrap()));
-            }
-        }
-        trade
-    }
-
-    fn below(&mut self, bound: usize) -> usize {
-        self.random =
-            self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.random >> 33) as usize % bound
-    }
-
-    /// Now, or a time after `earliest` that no other step has.
-    fn time_after(&mut self, earliest: i64) -> i64 {
-        let hour = self.shop.hour;
-        let late = utc(hour - 1 - self.below(60) as i64).0 + hour;
-        if late > earliest && self.below(2) == 0 { late } else { utc(hour).0 }
-    }
-
-    fn put_cost(&mut self, item: &'static str, cost: i64, currency: &'static str, from: i64) {
-        let unit = (item == "cheese").then(|| json!({"name": "kg", "decimals": 3}));
-        let mut put = json!({"op": "putCatalogItem", "itemId": item, "cost": {"amountMinor": cost, "currency": currency}});
-        if let Some(unit) = unit {
-            put["unit"] = unit;
-        }
-        self.send(put, "costFrom", from);
-        let costs = self.books.costs.entry(item).or_default();
-        costs.retain(|&since, _| since < from);
-        costs.insert(from, (cost, currency));
-    }
-
-    fn send(&mut self, mut command: Value, time_member: &str, at: i64) {
-        if at != utc(self.shop.hour).0 {
-            command[time_member] = time::rfc3339(UtcMillis(at)).into();
-        }
-        send_with_key(&mut self.shop, &command);
-    }
-
-    fn note(&mut self, line: Line) {
-        self.books.lines.push(Line { item: if line.item == "jug" { "cup" } else { line.item }, ..line });
-    }
-
-    fn step(&mut self) {
-        let item =
-            ["oil", "cheese", "cup", "jug"][self.below(if self.shop.hour > 12 * DAYS { 3 } else { 4 })];
-        let side = self.below(2);
-        let (store, other) = (STORES[side], STORES[1 - side]);
-        let (at, now) = (self.time_after(utc(0).0), utc(self.shop.hour).0);
-        let qty = 2 + self.below(500) as i64;
-        let line = Line { at, store, item, column: "", qty };
-        let (mut command, column, qty) = match self.below(14) {
-            0 => (json!({"op": "receive", "qty": qty}), "received", qty),
-            1 => (json!({"op": "receive", "qty": qty, "kind": "RETURN"}), "returned", qty),
-            2 | 3 => (json!({"op": "sale", "qty": qty}), "sold", -qty),
-            4 => (json!({"op": "adjust", "delta": -qty, "reason": "broken"}), "lost", -qty),
-            5 => (
-                json!({"op": "adjust", "delta": -qty, "reason": "faulty", "toSupplier": true}),
-                "toSupplier",
-                -qty,
-            ),
-            6 if matches!(item, "oil" | "cheese") => {
-                let counted = self.books.balance(store, item, false, now) + qty - 300;
-                self.shop.send(&json!({"op": "count", "storeId": store, "itemId": item, "counted": counted}));
-                return self.note(Line { at: now, column: "count", qty: counted, ..line });
-            }
-            7 => {
-                let currency = ["EUR", "EUR", "GBP"][self.below(3)];
-                return self.put_cost(item, 400 + qty, currency, at);
-            }
-            8 if !self.reversible.is_empty() => {
-                let position = self.below(self.reversible.len());
-                let (seq, line) = self.reversible.swap_remove(position);
-                self.shop.send(&json!({"op": "reverse", "seq": seq.0, "reason": "mistake"}));
-                self.books.lines[line].qty = 0;
-                return;
-            }
-            9..=11 if !self.transfers.is_empty() => return self.end_transfer(),
-            _ => return self.ship(line, other),
-        };
-        (command["storeId"], command["itemId"]) = (store.into(), item.into());
-        if item != "jug" {
-            self.reversible.push((self.shop.inventory.last_seq().next(), self.books.lines.len()));
-        }
-        self.send(command, "occurredAt", at);
-        self.note(Line { column, qty, ..line });
-    }
-
-    fn ship(&mut self, line: Line, to: &'static str) {
-        let (id, at_once) = (format!("T-01981c50-0000-7000-8000-{:012}", self.shop.hour), self.below(4) == 0);
-        let command = json!({
-            "op": "transfer", "transferId": id, "itemId": line.item, "fromStoreId": line.store, "toStoreId": to,
-            "qty": line.qty, "atOnce": at_once,
-        });
-        self.send(command, "occurredAt", line.at);
-        self.note(Line { column: "transferredOut", qty: -line.qty, ..line });
-        self.note(Line { store: to, column: if at_once { "transferredIn" } else { "transit" }, ..line });
-        self.transfers.extend((!at_once).then_some((id, line, to, line.qty)));
-    }
-
-    fn end_transfer(&mut self) {
-        let position = self.below(self.transfers.len());
-        let (id, departure, to, open) = self.transfers.swap_remove(position);
-        let (mut command, store, column, qty) = match self.below(4) {
-            0 if open == departure.qty => {
-                (json!({"op": "cancelTransfer"}), departure.store, "transferCancelled", open)
-            }
-            1 => (json!({"op": "closeTransfer", "reason": "gone"}), to, "lostInTransit", open),
-            2 if open > 1 => {
-                (json!({"op": "receiveTransfer", "qty": open / 2}), to, "transferredIn", open / 2)
-            }
-            _ => (json!({"op": "receiveTransfer"}), to, "transferredIn", open),
-        };
-        let at = self.time_after(departure.at);
-        command["transferId"] = id.as_str().into();
-        self.send(command, "occurredAt", at);
-        if column == "lostInTransit" {
-            self.note(Line { at, store, column, qty: -qty, ..departure });
-        } else {
-            self.note(Line { at, store, column, qty, ..departure });
-            self.note(Line { at, store: to, column: "transit", qty: -qty, ..departure });
-        }
-        self.transfers.extend((qty < open).then_some((id, departure, to, open - qty)));
-    }
-}
-
-/// A partial receipt needs an idempotency key.
-fn send_with_key(shop: &mut Shop, command: &Value) {
-    let parsed: BatchCommand = serde_json::from_str(&command.to_string()).unwrap();
-    shop.apply_with_key(
-        parsed.command,
-        Some(Key::new("batch", None, &format!("{} {command}", shop.hour), 0)),
-    );
-}
-
-fn amounts_of(item: &ItemPeriod) -> Amounts {
+fn amounts_of(item: &RowPeriod) -> Amounts {
     let mut amounts = Amounts::new();
     for value in &item.values {
         for (field, amount) in json!(value).as_object().unwrap() {
@@ -285,39 +41,48 @@ fn get(amounts: &Amounts, currency: &str, field: &str) -> i64 {
     amounts.get(&(currency.to_owned(), field.to_owned())).copied().unwrap_or(0)
 }
 
-/// The sums of both stores. Each item must agree with the books.
+fn check_sum(found: &Amounts, context: &str) {
+    for currency in ["EUR", "GBP"] {
+        let change: i64 = SIGNS.iter().map(|(field, sign)| sign * get(found, currency, field)).sum();
+        assert_eq!(
+            get(found, currency, "opening") + change,
+            get(found, currency, "closing"),
+            "{context}: {found:?}"
+        );
+    }
+}
+
+/// The sums of both stores. Each row must agree with the books and with the export.
 fn checked_chain(trade: &Trade, first: i64, last: i64, context: &str) -> Amounts {
+    let (start, end) = (utc(24 * first).0, utc(24 * last + 24).0 - 1);
+    let movements = Vec::from_iter(
+        trade.shop.ledger.iter().filter_map(Record::movement).map(holdfast_api::Movement::from),
+    );
+    let mut export = PastStock::new(UtcMillis(end));
+    movements.iter().for_each(|movement| export.add(movement));
+    export.rebase_on_late_counts(None);
+    movements.iter().for_each(|movement| export.add_after_late_count(movement));
+
     let mut chain = Amounts::new();
     for store in STORES {
-        let items = periods(&trade.shop, store, first, last);
-        assert_eq!(
-            Vec::from_iter(items.iter().map(|it| it.entry.item.as_str())),
-            ["mug", "oil", "cheese", "cup"]
-        );
-        for period in &items[1..] {
-            let (item, found) = (period.entry.item.as_str(), amounts_of(period));
-            let expected = trade.books.amounts(store, item, utc(24 * first).0, utc(24 * last + 24).0 - 1);
+        let rows = periods(&trade.shop, store, first, last);
+        assert_eq!(rows.len(), 1 + ITEMS.len());
+        for (row, item) in rows[1..].iter().zip(ITEMS) {
+            let (found, expected) = (amounts_of(row), trade.books.amounts(store, item, start, end));
+            let context = format!("{context} {store} {item}");
+            let exported = export.rows().find(|it| (it.store_id, it.item_id) == (store, item));
+            assert_eq!(row.figures.closing, exported.map_or(0, |it| it.on_hand), "{context}");
             for (currency, field) in found.keys().chain(expected.keys()) {
                 let takes_remainder =
                     ["sold", "corrected", "transferredIn", "revaluation", "inTransitRevaluation"]
                         .contains(&&**field);
-                // Each of the row's lines is rounded by at most half a cent.
-                let slack = if item == "cheese" && takes_remainder {
-                    trade.books.of_row(store, item).len() / 2
-                } else {
-                    0
-                };
+                // The books' floating-point costs can round a half the other way.
+                let rounding = trade.books.rounding(store, item);
+                let slack = if takes_remainder { rounding } else { rounding.min(1) };
                 let gap = get(&found, currency, field).abs_diff(get(&expected, currency, field));
-                assert!(
-                    gap <= slack as u64,
-                    "{context} {store} {item} {currency} {field}:\n{found:?}\n{expected:?}"
-                );
+                assert!(gap <= slack, "{context} {currency} {field}:\n{found:?}\n{expected:?}");
             }
-            for currency in ["EUR", "GBP"] {
-                let change: i64 = SIGNS.iter().map(|(field, sign)| sign * get(&found, currency, field)).sum();
-                let balance = |field| get(&found, currency, field);
-                assert_eq!(balance("opening") + change, balance("closing"), "{context} {store} {item}");
-            }
+            check_sum(&found, &context);
             for (key, amount) in found {
                 *chain.entry(key).or_default() += amount;
             }
@@ -327,19 +92,22 @@ fn checked_chain(trade: &Trade, first: i64, last: i64, context: &str) -> Amounts
 }
 
 #[test]
-fn periods_agree_with_naive_books_and_with_the_report_of_losses() {
+fn periods_agree_with_naive_books_with_the_export_and_with_the_report_of_losses() {
     for seed in 0..25 {
-        let trade = Trade::run(seed);
+        let mut trade = Trade::new(seed, &["EUR", "EUR", "GBP"]);
+        trade.run_until(DAYS);
         let mut summary = Summary::default();
         trade.shop.ledger.iter().for_each(|record| summary.add(record, &trade.shop));
-        for (first, last) in (0..DAYS).map(|day| (day, day)).chain([(0, DAYS - 1), (1, 4)]) {
+        let mut previous = Amounts::new();
+        for (first, last) in
+            (0..DAYS / 8).map(|week| (8 * week, 8 * week + 7)).chain([(0, DAYS), (0, 0), (1, 30)])
+        {
             let context = format!("seed {seed}, days {first} to {last}");
             let chain = checked_chain(&trade, first, last, &context);
-            let catalog =
-                |item: &holdfast_model::ItemId| holdfast_api::entry_or_blank(&trade.shop.inventory, item);
-            let zone = Zone::UTC;
+
+            let catalog = |item: &holdfast_model::ItemId| valued_entry(&trade.shop.inventory, item);
             let mut builder =
-                ReportBuilder::new(&zone, Day::of(utc(24 * first))..=Day::of(utc(24 * last)), &catalog);
+                ReportBuilder::new(&Zone::UTC, Day::of(utc(24 * first))..=Day::of(utc(24 * last)), &catalog);
             summary.add_to(&mut builder, None);
             let losses = builder.finish().valued.lost_value;
             for currency in ["EUR", "GBP"] {
@@ -353,7 +121,129 @@ fn periods_agree_with_naive_books_and_with_the_report_of_losses() {
                 let lost =
                     losses.iter().find(|it| it.currency.as_str() == currency).map_or(0, |it| it.amount_minor);
                 assert_eq!(lost, sum("lost") + sum("lostInTransit"), "{context}");
+                assert_eq!(
+                    sum("opening"),
+                    if first == 0 { 0 } else { get(&previous, currency, "closing") },
+                    "{context}"
+                );
             }
+            previous = chain;
+        }
+    }
+}
+
+/// Closes through `last` as the leader does, and compares each item's average with the books'. Returns the stores' totals.
+fn close(trade: &mut Trade, last: i64, previous: Option<&[StorePeriod]>, context: &str) -> Vec<StorePeriod> {
+    let (start, end) = (trade.closed_until + 1, utc(24 * last + 24).0 - 1);
+    let bounds =
+        Some(PeriodBounds { time_zone: "UTC".parse().unwrap(), end: UtcMillis(end), trimmed_until: None });
+    let closed_as_of = trade.shop.inventory.books().closed().last().map(|period| period.seq);
+    let query = PeriodQuery {
+        times: UtcMillis(start)..=UtcMillis(end),
+        as_of: Some(trade.shop.inventory.last_seq()),
+        closed_as_of,
+    };
+    trade
+        .shop
+        .apply(Action::Period(PeriodAction::Close { through: last, accepts_loss: false, bounds }).into());
+    trade.closed_until = end;
+
+    // The books' average is that of everything bought since the last close, with the price of what came late for that.
+    let mut expected = Vec::new();
+    for item in ITEMS {
+        let (mut units, mut value, mut is_invoiced) = (0, 0, false);
+        for store in STORES {
+            let opening = trade.books.amounts(store, item, start.max(1), end);
+            let purchases = trade.books.purchases(store, item, start, end);
+            units += purchases.0
+                + [false, true]
+                    .map(|it| trade.books.balance(store, item, it, (start - 1).max(utc(0).0)))
+                    .iter()
+                    .sum::<i64>();
+            value += purchases.1
+                + ["opening", "openingStock", "inTransitOpening"]
+                    .map(|it| get(&opening, "EUR", it))
+                    .iter()
+                    .sum::<i64>();
+            value += trade.books.late_variance(store, item, start);
+            is_invoiced |= purchases.2;
+        }
+        let per = if item == "cheese" { 1000.0 } else { 1.0 };
+        expected.extend((is_invoiced && units > 0).then(|| (item, value as f64 * per / units as f64)));
+    }
+    trade.books.close();
+
+    // What arrives during the close is no part of it.
+    trade.run_until(trade.shop.hour / 24 + 1);
+    let mut averages = Averages::default();
+    for store in STORES {
+        rows(&trade.shop, store, query.clone(), &mut Averages::default())
+            .iter()
+            .for_each(|row| averages.add(row));
+    }
+    let costs = averages.finish();
+    let stores = STORES.map(|store| rows(&trade.shop, store, query.clone(), &mut averages));
+    for (item, cost) in &costs {
+        let own = stores.iter().flatten().filter(|row| row.item == *item).map(amounts_of);
+        let [variance, revaluation] = own.fold([0; 2], |[variance, revaluation], it| {
+            check_sum(&it, context);
+            let more = get(&it, "EUR", "revaluation") + get(&it, "EUR", "inTransitRevaluation");
+            [variance + get(&it, "EUR", "priceVariance").abs(), revaluation + more]
+        });
+        let average = cost.amount().minor_units() as f64 / cost.per() as f64;
+        let known = expected.iter().find(|(known, _)| *known == item.as_str());
+        // A merge revalues its goods, and leaves the old id without stock.
+        if matches!(item.as_str(), "oil" | "cheese") {
+            assert_eq!([variance, revaluation], [0, 0], "{context} {item}");
+            assert!(
+                known.is_some_and(|(_, known)| (known - average).abs() < 0.05),
+                "{context} {item}: {average} {known:?}"
+            );
+        }
+        let history = trade.books.costs.get_mut(item.as_str()).unwrap();
+        history.retain(|from, _| !(start..=end).contains(from));
+        history.insert(start, (average, "EUR"));
+    }
+    assert!(expected.iter().all(|(item, _)| costs.iter().any(|(it, _)| it.as_str() == *item)), "{context}");
+
+    let close = trade.shop.inventory.books().closes;
+    let seal = PeriodStep::Seal { parts: 1, first_movement_at: None };
+    for step in [PeriodStep::Averages(0, costs), seal, PeriodStep::Continue, PeriodStep::Continue] {
+        trade.shop.apply(Action::Period(PeriodAction::Advance { close, step }).into());
+    }
+    let mut totals = Vec::from_iter(
+        STORES.iter().zip(&stores).map(|(store, rows)| store_period(store.parse().unwrap(), rows)),
+    );
+    for (sums, previous) in totals.iter_mut().zip(previous.unwrap_or_default()) {
+        sums.open_as(previous);
+        let [it, closed] = [&sums.values[0], &previous.values[0]];
+        assert_eq!(
+            [it.figures.opening, it.in_transit_opening],
+            [closed.figures.closing, closed.in_transit_closing],
+            "{context}"
+        );
+        let fields = json!(it).as_object().unwrap().clone().into_iter();
+        check_sum(
+            &fields.filter_map(|(field, it)| Some((("EUR".to_owned(), field), it.as_i64()?))).collect(),
+            context,
+        );
+    }
+    totals
+}
+
+#[test]
+fn closed_periods_have_the_average_costs_of_naive_books_and_open_as_the_last_one_closed() {
+    for seed in 0..25 {
+        let (mut trade, mut previous) = (Trade::new(seed, &["EUR"]), None);
+        trade.shop.apply(Action::SetTimeZone("UTC".parse().unwrap()).into());
+        for last in [11, 27, 39] {
+            let context = format!("seed {seed}, through day {last}");
+            trade.run_until(last + 3);
+            previous = Some(close(&mut trade, last, previous.as_deref(), &context));
+        }
+        trade.run_until(DAYS);
+        for (first, last) in [(0, 11), (12, 27), (28, 39), (40, DAYS)] {
+            checked_chain(&trade, first, last, &format!("seed {seed}, days {first} to {last}"));
         }
     }
 }
@@ -481,7 +371,7 @@ fn blocked_requested_and_surplus_goods_are_in_transit_for_as_long_as_they_were()
     }
     reverse_last(&mut shop, MovementKind::TransferIn);
     for (day, (command, in_transit)) in (0..).zip(&days) {
-        let found = STORES.map(|store| periods(&shop, store, day, day)[0].in_transit);
+        let found = STORES.map(|store| periods(&shop, store, day, day)[0].in_transit[1]);
         assert_eq!(found, [0, *in_transit], "{command}");
     }
     let [from, to] = STORES.map(|store| periods(&shop, store, 0, 13)[0].figures);

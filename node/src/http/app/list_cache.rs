@@ -58,7 +58,7 @@ impl ListCache {
         build: impl Future<Output = Result<(Response, ListValidator), ProblemResponse>>,
     ) -> HandlerResult {
         let wants_gzip = request.method == Method::GET && gzip::is_accepted(&request.headers);
-        let scope = Principal::of(request).and_then(|caller| Some((caller.stores.as_deref()?, caller.roles)));
+        let scope = Principal::of(request).map(|caller| (caller.stores.as_deref(), caller.roles));
         let identity = serde_json::to_vec(&(request.uri.path(), request.uri.query(), scope, wants_gzip));
         let key: Key = Sha256::digest(identity.expect("strings are JSON")).into();
         let cached = || {

@@ -144,6 +144,7 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     let sees_all = sees_webhook_letters(&parts);
+    let shows_costs = sees_all || Principal::of(&parts).is_none_or(|caller| caller.roles.see_costs());
     let (letters, next) = app.replica().read(|inventory| {
         let page = inventory.dead_letters(store.as_ref(), status, after, limit);
         let visible =
@@ -152,7 +153,13 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     });
     let lines = letters.iter().map(|(letter, _)| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
     page_response(&app, lines, move || {
-        let letters = letters.into_iter().map(|(letter, summary)| DeadLetter::new(&letter, summary));
+        let letters = letters.into_iter().map(|(letter, summary)| {
+            let mut letter = DeadLetter::new(&letter, summary);
+            if !shows_costs {
+                letter.hide_cost();
+            }
+            letter
+        });
         DeadLetterPage::new(letters.collect(), next)
     })
     .await

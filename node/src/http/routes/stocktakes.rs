@@ -146,7 +146,7 @@ async fn report(
     app.replica().read(|inventory| {
         for line in &mut lines {
             let tags = inventory.item_tags(&line.item_id);
-            // An uncounted row is counted at the opening.
+            // A line without a time is an uncounted row that is counted at the opening.
             let counted_at = holdfast_api::time::parse(line.counted_at.as_ref().unwrap_or(&body.opened_at));
             let cost = counted_at.and_then(|at| tags.cost_at(at)).filter(|_| principal.sees_costs());
             line.variance_value = line

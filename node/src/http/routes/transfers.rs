@@ -70,12 +70,13 @@ async fn list(State(app): State<App>, principal: Principal, request: Request) ->
     filter.possible_reference = reference.as_ref();
     let with_reference = params.boolean("withReference")?;
     let search = Search::parse(&params)?;
+    let shows_costs = principal.sees_costs();
     await_consistency(&app, &params).await?;
     if let Some(search) = search {
-        let page = Box::pin(search_transfers(&app, &search, &filter)).await?;
+        let page = Box::pin(search_transfers(&app, &search, &filter, shows_costs)).await?;
         return page_response(&app, page.transfers.len(), || page).await;
     }
-    let respond = || transfer_page(&app, &filter, with_reference, after, limit);
+    let respond = || transfer_page(&app, &filter, with_reference, after, limit, shows_costs);
     let Some(to) = &to else { return respond().await };
     let build = async {
         let validator = app.replica().read(|inventory| inventory.deliveries_validator(to));
@@ -90,6 +91,7 @@ async fn transfer_page(
     with_reference: bool,
     after: Option<u64>,
     limit: usize,
+    shows_costs: bool,
 ) -> HandlerResult {
     let page = if filter.possible_reference.is_some() || with_reference {
         page_with_references(app, filter, with_reference, after, limit).await?
@@ -98,7 +100,10 @@ async fn transfer_page(
             .await
     };
     page_response(app, page.items.len(), move || {
-        TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)
+        TransferPage::new(
+            page.items.iter().map(|transfer| Transfer::of(transfer, shows_costs)).collect(),
+            page.next,
+        )
     })
     .await
 }
@@ -165,5 +170,5 @@ async fn transfer(
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
     principal.may_see_transfer(&found)?;
-    Ok(json(200, &Transfer::from(&found)))
+    Ok(json(200, &Transfer::of(&found, principal.sees_costs())))
 }

@@ -21,12 +21,13 @@ pub async fn search_transfers(
     app: &App,
     search: &Search,
     filter: &TransferFilter<'_>,
+    shows_costs: bool,
 ) -> Result<TransferPage, Problem> {
     let page = search.page(app, |window| examine(app, search, filter, window)).await?;
     let cursors = page.items.iter().map(|(cursor, _)| *cursor).collect();
     let times = times_of(app, cursors).await?;
     let bodies = page.items.iter().zip(times).map(|((_, transfer), time)| {
-        let mut body = Transfer::from(transfer);
+        let mut body = Transfer::of(transfer, shows_costs);
         body.created_at = time.map(rfc3339);
         body
     });

@@ -27,8 +27,8 @@ use super::leader::{Attempt, catch_up_as_leader, on_leader, propose};
 use super::request::BufferedRequest;
 use super::withheld::Withheld;
 use super::{
-    admin, cost_dates, count_lookup, dead_letter_share, extreme_values, reserved_store, retention_floor,
-    version_gate,
+    admin, cost_dates, count_lookup, dead_letter_share, extreme_values, period_bounds, reserved_store,
+    retention_floor, version_gate,
 };
 use crate::auth::{Audited, Caller, Principal, check_commands, needs_admin, restrict_replies};
 use crate::errors::of_archive_error;
@@ -111,6 +111,9 @@ async fn commit(
     }
     retention_floor::check(app, &request.parts.uri, &submission.requests).map_err(refuse)?;
     cost_dates::check(&submission.requests).map_err(refuse)?;
+    if let [Request { command: Command::Action(action), .. }] = &mut submission.requests[..] {
+        Box::pin(period_bounds::complete(app, action)).await.map_err(refuse)?;
+    }
     reserved_store::check(app, &submission.requests).map_err(refuse)?;
     if version_gate::may_be_refused(app, &submission) {
         let deadline = request.deadline(app).map_err(refuse)?;

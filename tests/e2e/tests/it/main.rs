@@ -2,6 +2,7 @@
 
 mod agent;
 mod api;
+mod books;
 mod cli;
 mod docs;
 mod failures;

@@ -131,6 +131,8 @@ kinds! {
     C::Action(action) if matches!(**action, A::SetStopSale { .. }) => (SetStopSale, Trading, 3),
     C::Action(action) if matches!(**action, A::SetLaunch { .. }) => (SetLaunch, Trading, 3),
     C::Action(action) if matches!(**action, A::EndLaunch { .. }) => (EndLaunch, Trading, 2),
+    C::Action(action) if matches!(**action, A::SetTimeZone(_)) => (SetTimeZone, Catalog, 1),
+    C::Action(action) if matches!(**action, A::Period(_)) => (Period, Catalog, 4),
 
     C::Stocktake { action: S::Open { .. }, .. } => (OpenStocktake, Stocktakes, 1),
     C::Stocktake { action: S::Tally(_), .. } => (Tally, Stocktakes, 4),

@@ -203,14 +203,25 @@ impl Naive {
             };
         }
         let qty = qty.map_or(remaining, Quantity::get);
-        if qty > remaining {
+        let lost = if self.model_version > VERSION_10 { transfer.view.shortfall } else { 0 };
+        let found = qty.saturating_sub(remaining).min(lost);
+        let to = transfer.destination_row();
+        if found > 0 {
+            self.known(&to)?;
+        }
+        if qty > remaining + found {
             return Err(Refusal::OverReceipt { transfer: id, remaining });
         }
         if self.model_version > VERSION_10 {
             attribution.reference.clone_from(&transfer.view.detail.tagged.reference);
         }
-        let to = transfer.destination_row();
         self.unless_too_large(|naive| {
+            if found > 0 {
+                let cause = Cause::Transfer { transfer: id };
+                naive.book(&to, MovementKind::Shortfall, -i128::from(found), cause, &attribution);
+                naive.change_transfer(id, |transfer| transfer.view.shortfall -= found);
+                naive.add_incoming();
+            }
             naive.move_goods(&transfer, MovementKind::TransferIn, &to, qty, &attribution, |view| {
                 view.received += qty;
             });

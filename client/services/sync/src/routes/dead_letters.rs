@@ -7,7 +7,7 @@ use holdfast_api::{DeadLetter, Identity, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint, response};
-use holdfast_sdk::model::{DeadLetterId, LetterSummary, Role, StoreId};
+use holdfast_sdk::model::{DeadLetterId, LetterSummary, Role, Roles, StoreId};
 use holdfast_service::events::Openings;
 use holdfast_service::of_cluster;
 use serde_json::Value;
@@ -34,6 +34,13 @@ async fn list(State(app): State<App>, parts: Parts) -> HandlerResult {
     // The letters of webhooks tell of subscriptions, which only an administrator may read.
     if parts.extensions.get::<Identity>().is_some_and(|caller| !caller.roles.contains(&Role::Admin)) {
         page.dead_letters.retain(DeadLetter::is_from_store);
+    }
+    if parts
+        .extensions
+        .get::<Identity>()
+        .is_some_and(|caller| !caller.all_roles().is_some_and(Roles::see_costs))
+    {
+        page.dead_letters.iter_mut().for_each(DeadLetter::hide_cost);
     }
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;
     Ok(response::json(200, &LetterPage { letters, next: page.next }))

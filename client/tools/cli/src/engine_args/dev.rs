@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, value_parser};
 use holdfast_dev::{Action, Component, MAX_BASE_PORT, MAX_NODES};
 use holdfast_engines::Task;
+use holdfast_engines::cluster::time_zone;
 use holdfast_engines::output::Output;
 use holdfast_sdk::model::StoreId;
 
@@ -70,6 +71,9 @@ struct DevOptions {
     /// Start without TLS or API keys, so anyone who can reach a port has full access. Pass it to every up
     #[arg(long, global = true, overrides_with = "insecure")]
     insecure: bool,
+    /// Set the chain's time zone, such as Europe/Madrid. Without it, a chain that has none gets this machine's
+    #[arg(long, global = true, value_name = "ZONE", overrides_with = "time_zone", value_parser = time_zone::parse_name)]
+    time_zone: Option<String>,
 }
 
 impl DevOptions {
@@ -83,6 +87,7 @@ impl DevOptions {
             sample: self.sample,
             nodes_only: self.nodes_only,
             insecure: self.insecure,
+            time_zone: self.time_zone,
         }
     }
 }

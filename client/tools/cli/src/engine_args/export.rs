@@ -3,10 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use holdfast_engines::clock;
+use holdfast_engines::cluster::time_zone::DayOrTime;
 use holdfast_engines::export::{self, ExportOptions};
 use holdfast_engines::output::row_name::{self, RowId};
-use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::model::{ItemId, StoreId};
 
 /// The data to export.
@@ -91,10 +90,10 @@ pub struct Export {
     /// Export only records after this sequence number (movements only)
     #[arg(long, value_name = "SEQ", default_value_t = 0)]
     after: u64,
-    /// Export the stock as it was at this time in RFC 3339 format, by when things occurred (rows only). It reads the whole ledger,
-    /// and has the columns from storeId to onHand
-    #[arg(long, value_name = "TIME", value_parser = clock::past_time)]
-    at: Option<Timestamp>,
+    /// Export the stock as it was at this RFC 3339 time, or at the end of this date in the chain's time zone, by when things occurred
+    /// (rows only). It reads the whole ledger, and has the columns from storeId to onHand
+    #[arg(long, value_name = "DATE|TIME")]
+    at: Option<DayOrTime>,
 }
 
 impl Export {

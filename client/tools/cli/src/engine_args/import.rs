@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_engines::clock;
+use holdfast_engines::cluster::time_zone::DayOrTime;
 use holdfast_engines::import::{self, AsOf, ImportOptions, MaxChange};
 use holdfast_files::columns::{ImportArgs, StockArgs};
 use holdfast_sdk::api::time::Timestamp;
@@ -38,10 +39,10 @@ pub struct Import {
     /// How to apply the file
     #[arg(long, value_enum, default_value = "create")]
     mode: Mode,
-    /// With --mode set, when the quantities were true: an RFC 3339 time such as 2026-11-24T02:00:00+01:00, or now. Later sales
-    /// and receipts still count [default: the file's modification time; of an export of this cluster, only the edited cells
-    /// apply, as of the export]
-    #[arg(long, value_name = "TIME")]
+    /// With --mode set, when the quantities were true: an RFC 3339 time such as 2026-11-24T02:00:00+01:00, a date for the
+    /// end of that day in the chain's time zone, or now. Later sales and receipts still count [default: the file's modification
+    /// time; of an export of this cluster, only the edited cells apply, as of the export]
+    #[arg(long, value_name = "DATE|TIME")]
     as_of: Option<AsOf>,
     /// With --mode set, take this RFC 3339 time for the file's modification time, which a copy or a pipe has lost
     #[arg(long, value_name = "TIME", value_parser = clock::past_time, conflicts_with = "as_of")]
@@ -66,10 +67,13 @@ pub struct Import {
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late
     #[arg(long, conflicts_with = "no_catalog")]
     correction: bool,
-    /// The file's costs apply from this date or RFC 3339 time, and replace any later ones. A date begins in this machine's time
+    /// The file's costs apply from this date or RFC 3339 time until the next dated ones. A date begins in the chain's time
     /// zone [default: now]
-    #[arg(long, value_name = "DATE|TIME", value_parser = clock::past_day_or_time, conflicts_with = "no_catalog")]
-    cost_from: Option<Timestamp>,
+    #[arg(long, value_name = "DATE|TIME", conflicts_with = "no_catalog")]
+    cost_from: Option<DayOrTime>,
+    /// The dated costs replace all later ones, and so become the current costs
+    #[arg(long, requires = "cost_from")]
+    replace_later_costs: bool,
     /// Add up lines with the same store and item, instead of rejecting that row. Lines of different lots or bins are always added up
     #[arg(long, conflicts_with = "drop_duplicates")]
     sum_duplicates: bool,
@@ -98,7 +102,8 @@ impl Import {
             max_change: self.max_change,
             physical_count: self.physical_count,
             correction: self.correction,
-            cost_from: self.cost_from.map(Timestamp::get),
+            cost_from: self.cost_from,
+            replace_later_costs: self.replace_later_costs,
             sum_duplicates: self.sum_duplicates,
             dry_run: self.dry_run,
             max_listed: self.max_listed,

@@ -7,6 +7,7 @@ pub mod dead_letters;
 pub mod feed;
 pub mod holds;
 pub mod orders;
+pub mod periods;
 pub mod report;
 pub mod stock;
 pub mod stocktakes;

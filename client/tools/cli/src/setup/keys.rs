@@ -78,6 +78,11 @@ impl Keys {
                 _ => error.into(),
             })?;
         }
+        if let Some(zone) = &mut self.directory.manifest.time_zone {
+            zone.apply(&client, out).await?;
+            // A repetition must not undo a later `holdfast time-zone`.
+            zone.overrides = false;
+        }
         self.directory.manifest.registered_in = cluster;
         self.directory.save()?;
         self.directory.warn_of_admin_services(out);

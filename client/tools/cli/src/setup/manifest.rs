@@ -1,5 +1,6 @@
 //! The list of a cluster's hosts, which `holdfast setup` keeps between its runs, and the settings that follow from it.
 
+use holdfast_engines::cluster::time_zone::InitialZone;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -39,6 +40,9 @@ pub struct Manifest {
     /// The recipients of encrypted backups.
     #[serde(default)]
     pub encrypt_to: Vec<String>,
+    /// The zone that `init` chose. `register-keys` sets it, because no node runs before that.
+    #[serde(default)]
+    pub time_zone: Option<InitialZone>,
 }
 
 fn released_admin_services() -> Vec<Key> {
@@ -87,6 +91,7 @@ impl Manifest {
             keys_to_revoke: Vec::new(),
             registered_in: None,
             encrypt_to: Vec::new(),
+            time_zone: None,
         };
         for address in addresses {
             let host = manifest.add(address, true, None)?;

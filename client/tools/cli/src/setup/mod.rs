@@ -17,6 +17,7 @@ use std::time::{Duration, SystemTime};
 
 use clap::{Args, Subcommand};
 use holdfast_dev::quote;
+use holdfast_engines::cluster::time_zone::{self, InitialZone};
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::table;
@@ -62,6 +63,9 @@ enum SetupCommand {
         /// Further name or IP address by which clients reach any host, such as a load balancer's. May be repeated
         #[arg(long, value_name = "NAME", value_delimiter = ',')]
         alias: Vec<HostName>,
+        /// The chain's time zone, such as Europe/Madrid, which register-keys sets [default: this machine's]
+        #[arg(long, value_name = "ZONE", value_parser = time_zone::parse_name)]
+        time_zone: Option<String>,
         #[command(flatten)]
         company: CompanyCa,
         #[command(flatten)]
@@ -69,7 +73,7 @@ enum SetupCommand {
         #[command(flatten)]
         lifetime: Lifetime,
     },
-    /// Register the API keys of the services and of backups with the running cluster
+    /// Register the API keys of the services and of backups with the running cluster, and set the time zone of init
     ///
     /// It connects with the directory's addresses, CA and admin key, and is safe to repeat.
     RegisterKeys,
@@ -163,13 +167,17 @@ fn parse_lifetime(text: &str) -> Result<Duration, String> {
 impl Setup {
     pub async fn run(self, out: &Output, timeout: Duration) -> CliResult {
         match self.command {
-            SetupCommand::Init { hosts, alias, company, encryption, lifetime } => {
+            SetupCommand::Init { hosts, alias, time_zone, company, encryption, lifetime } => {
                 let company = company.open(&hosts[0].name.to_string())?;
                 let mut manifest = Manifest::new(hosts, alias)?;
                 encryption.apply(&mut manifest)?;
+                let zone = InitialZone::choose(time_zone);
+                manifest.time_zone = Some(zone.clone());
                 let hosts = manifest.hosts.clone();
                 let mut directory = Directory::create(&self.dir, manifest, company)?;
                 write_hosts(&mut directory, &hosts, &lifetime, out)?;
+                let source = if zone.overrides { "" } else { ", as on this machine" };
+                out.note(&format!("The chain's time zone will be {}{source}.", zone.name()));
                 out.note(&format!(
                     "When the nodes run: holdfast setup register-keys --dir {} && . {} && holdfast doctor",
                     quote(&self.dir),
@@ -252,6 +260,7 @@ fn write_hosts(directory: &mut Directory, hosts: &[Host], lifetime: &Lifetime, o
         "ca": directory.ca_file(),
         "adminKeyFile": directory.key_file(Key::Admin),
         "encryptTo": directory.manifest.encrypt_to,
+        "timeZone": directory.manifest.time_zone.as_ref().map(InitialZone::name),
         "endpoints": directory.manifest.endpoints(),
         "hosts": listed,
         "warnings": warnings,

@@ -69,6 +69,8 @@ pub const DELI: &str = "Deli";
 
 /// An item's cost, as a percentage of its price.
 const COST_PERCENT: u64 = 45;
+/// The suppliers have raised their prices, so that receiving their orders shows a price variance.
+const INVOICE_PERCENT: u64 = 47;
 
 pub struct Item {
     pub number: u32,
@@ -192,10 +194,20 @@ impl Item {
         for &(name, value) in self.attributes {
             command["attributes"][name] = value.into();
         }
-        if self.has_cost {
-            command["cost"] = json!({"amountMinor": self.price_minor * COST_PERCENT / 100, "currency": self.supplier.currency});
+        if let Some(cost) = self.cost(COST_PERCENT) {
+            command["cost"] = cost;
         }
         command
+    }
+
+    /// The cost on a supplier's open order.
+    pub fn invoice_cost(&self) -> Option<Value> {
+        self.cost(INVOICE_PERCENT)
+    }
+
+    fn cost(&self, percent: u64) -> Option<Value> {
+        let amount = self.price_minor * percent / 100;
+        self.has_cost.then(|| json!({"amountMinor": amount, "currency": self.supplier.currency}))
     }
 }
 

@@ -22,7 +22,7 @@ use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::{CatalogQuery, Client, MovementQuery};
 use serde::{Deserialize, Serialize};
 
-use self::callers::Callers;
+pub use self::callers::Callers;
 use self::chain::STORES;
 use self::web_shop::WebShop;
 use super::component::Component;

@@ -81,7 +81,7 @@ async fn add_deliveries(load: &Load) -> CliResult {
         commands.extend(items.iter().map(|item| {
             json!({
                 "op": "transfer", "itemId": item.id(), "toStoreId": STORES[store].id, "qty": 12, "supplier": supplier,
-                "reference": reference, "expectedAt": time(load.now_ms + days * DAY_MS),
+                "reference": reference, "expectedAt": time(load.now_ms + days * DAY_MS), "cost": item.invoice_cost(),
             })
         }));
     }

@@ -8,4 +8,5 @@ pub(crate) mod ledger_scan;
 pub mod members;
 pub mod open_stocktakes;
 pub(crate) mod snapshot_retry;
+pub mod time_zone;
 pub mod transfers;

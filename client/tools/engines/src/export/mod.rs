@@ -20,7 +20,6 @@ use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
 use holdfast_files::columns::{BASELINE, entry_baseline, row_baseline, store_baseline};
 use holdfast_files::money;
-use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{CatalogItem, HoldLine, Row};
 use holdfast_sdk::model::{ItemId, StoreId, TransferId, Unit, to_decimal};
 use holdfast_sdk::{CatalogQuery, Client, Error, TransferQuery};
@@ -32,6 +31,7 @@ pub use self::lines::Form;
 use self::lines::{ExportWriter, Target};
 use crate::Task;
 use crate::cluster::snapshot_retry::{self, MAX_RESTARTS};
+use crate::cluster::time_zone::DayOrTime;
 use crate::cluster::{known_items, members, transfers};
 use crate::files::atomic_file::AtomicFile;
 use crate::files::write_byte_order_mark;
@@ -261,7 +261,7 @@ pub struct ExportOptions {
     /// Export only records after this sequence number (movements only).
     pub after: u64,
     /// Export the stock as it was at this time, by when things occurred (rows only).
-    pub at: Option<Timestamp>,
+    pub at: Option<DayOrTime>,
 }
 
 impl ExportOptions {
@@ -350,6 +350,7 @@ impl ExportOptions {
         };
         let form = self.form();
         if let Some(at) = self.at {
+            let at = at.end_or_now(client, "--at").await?.into();
             let stock = past_rows::read(client, out, at, store, item.clone()).await?;
             let rows = stock.rows().filter(|row| is_selected(row.item_id));
             return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, rows);
@@ -463,9 +464,9 @@ fn catalog_line(entry: &CatalogItem) -> Value {
         line["unit"] = json!(unit.name());
         line["decimals"] = json!(unit.decimals());
     }
-    if let Some(cost) = &entry.cost {
-        line["cost"] = json!(money::decimal(cost.amount_minor.cast_signed(), cost.currency));
-        line["currency"] = json!(cost.currency);
+    if let Some(cost) = entry.exact() {
+        line["cost"] = json!(money::cost_decimal(cost));
+        line["currency"] = json!(cost.currency());
     }
     if let Some(stop) = &entry.stop_sale {
         line["stopSale"] = json!(stop.reason);

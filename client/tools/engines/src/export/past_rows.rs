@@ -1,11 +1,14 @@
 //! Reads the stock of a past time for `holdfast export rows --at`.
 
-use holdfast_planner::PastStock;
-use holdfast_sdk::Client;
-use holdfast_sdk::api::Record;
-use holdfast_sdk::api::time::{Timestamp, rfc3339};
-use holdfast_sdk::model::{ItemId, StoreId};
+use std::collections::HashMap;
 
+use holdfast_planner::PastStock;
+use holdfast_sdk::api::time::{Timestamp, rfc3339};
+use holdfast_sdk::api::{CatalogItem, ErrorCode, Record};
+use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::{Client, Error};
+
+use crate::cluster::known_items;
 use crate::cluster::ledger_scan::LedgerScan;
 use crate::output::failure::Failure;
 use crate::output::{Output, quantity};
@@ -27,6 +30,7 @@ pub async fn read(
         )));
     }
     let mut stock = scan.rows(|| PastStock::new(at.get()), PastStock::set_row).await?;
+    add_conversions(client, &mut stock).await?;
     let mut is_merged = false;
     let add = |record: &Record| {
         if let Record::Movement(movement) = record {
@@ -54,4 +58,29 @@ pub async fn read(
         scan.records(out, add).await?;
     }
     Ok(stock)
+}
+
+/// Tells `stock` of the items that got a unit with decimals after they had traded, as far as the key may read the catalog.
+async fn add_conversions(client: &Client, stock: &mut PastStock) -> Result<(), Error> {
+    let (mut conversions, mut targets) = (HashMap::new(), HashMap::new());
+    let add = |entry: CatalogItem| {
+        let is_whole = entry.unit.is_none_or(|unit| unit.decimals() == 0);
+        if let Some(conversion) = entry.unit_conversion {
+            conversions.insert(entry.item_id, conversion);
+        } else if let Some(target) = entry.merged_into.filter(|_| is_whole) {
+            targets.insert(entry.item_id, target);
+        }
+    };
+    match known_items::for_each(client, None, add).await {
+        Err(error) if error.code() == Some(ErrorCode::Forbidden) => {}
+        result => result?,
+    }
+    // An alias in whole numbers was merged before its target was converted.
+    for item in conversions.keys().chain(targets.keys()) {
+        let merges = std::iter::successors(Some(item), |item| targets.get(*item));
+        if let Some(conversion) = merges.take(targets.len() + 1).find_map(|item| conversions.get(item)) {
+            stock.set_conversion(item.as_str(), conversion.after_seq, conversion.factor);
+        }
+    }
+    Ok(())
 }

@@ -8,7 +8,7 @@ use holdfast_sdk::model::{Currency, StoreId};
 use serde::Serialize;
 use serde_json::json;
 
-use super::Kind::{Decimal, Text};
+use super::Kind::{Decimal, Flag, Text};
 use super::{Column, save};
 use crate::output::failure::CliResult;
 
@@ -33,6 +33,10 @@ const COLUMNS: &[Column] = &[
     ("openingStock", Decimal),
     ("transferCancelled", Decimal),
     ("lostInTransit", Decimal),
+    ("earlierPeriods", Decimal),
+    ("priceVariance", Decimal),
+    ("negativeClosing", Decimal),
+    ("closed", Flag),
 ];
 
 /// The stock that a line covers.
@@ -63,6 +67,12 @@ pub struct Line {
     pub figures: ItemFigures,
     /// The change that comes from changed costs.
     pub revaluation: i64,
+    /// The value of the entries that were dated into closed periods.
+    pub earlier_periods: i64,
+    /// The part of `received` by which the invoices exceed the items' costs, and which does not reach the stock's value.
+    pub price_variance: i64,
+    /// The part of `closing` that comes from negative balances.
+    pub negative_closing: i64,
 }
 
 /// Returns a line for each store and currency, then those of the goods in transit if there were any, and then the totals.
@@ -73,6 +83,9 @@ pub fn lines(report: &PeriodReport) -> Vec<Line> {
         currency: value.currency,
         figures: value.figures,
         revaluation: value.revaluation,
+        earlier_periods: value.earlier_periods,
+        price_variance: value.price_variance,
+        negative_closing: value.negative_closing,
     };
     let Some(first) = report.stores.first() else { return Vec::new() };
     let (mut lines, mut total) = (Vec::new(), StorePeriod::new(first.store_id.clone()));
@@ -95,11 +108,12 @@ pub fn lines(report: &PeriodReport) -> Vec<Line> {
 fn in_transit(stores: &PeriodValue) -> PeriodValue {
     let mut value = PeriodValue::new(stores.currency);
     value.revaluation = stores.in_transit_revaluation;
+    value.earlier_periods = stores.in_transit_earlier_periods;
+    let unmoved = value.revaluation.saturating_add(value.earlier_periods);
     let it = &mut value.figures;
     (it.opening, it.closing) = (stores.in_transit_opening, stores.in_transit_closing);
     (it.lost, it.lost_in_transit) = (stores.figures.lost_in_transit, stores.figures.lost_in_transit);
-    it.transferred_in =
-        it.closing.saturating_sub(it.opening).saturating_add(it.lost).saturating_sub(value.revaluation);
+    it.transferred_in = it.closing.saturating_sub(it.opening).saturating_add(it.lost).saturating_sub(unmoved);
     value
 }
 
@@ -113,6 +127,7 @@ pub fn save_lines(path: &Path, report: &PeriodReport, lines: &[Line]) -> CliResu
             }
         }
         (cells["from"], cells["to"]) = (json!(report.from), json!(report.to));
+        cells["closed"] = json!(report.closed);
         cells
     };
     save(path, COLUMNS, lines.iter().map(cells))

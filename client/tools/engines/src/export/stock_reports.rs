@@ -23,6 +23,7 @@ const STOCK_VALUE: &[Column] = &[
     ("onHand", Text),
     ("inTransitValue", Decimal),
     ("inTransit", Text),
+    ("negativeValue", Decimal),
 ];
 
 const ITEMS: &[Column] = &[
@@ -61,9 +62,11 @@ pub fn save_stock_value(path: &Path, stores: &[StoreValue]) -> CliResult {
     {
         let total = &category.total;
         let priced = |value: Option<&Money>| {
+            let negative =
+                value.and_then(|value| total.negative_value.iter().find(|it| it.currency == value.currency));
             json!({
                 "storeId": store.store_id, "category": category.category, "value": value.map(decimal),
-                "currency": value.map(|value| value.currency),
+                "currency": value.map(|value| value.currency), "negativeValue": negative.map(decimal),
             })
         };
         let mut first = priced(total.value.first());

@@ -36,6 +36,7 @@ pub use self::modes::as_of::AsOf;
 use self::read::ImportFile;
 use self::steps::Import;
 use crate::Task;
+use crate::cluster::time_zone::DayOrTime;
 use crate::files::paths::check_outputs;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
@@ -73,7 +74,9 @@ pub struct ImportOptions {
     /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late.
     pub correction: bool,
     /// The time from which the file's costs apply, if not from now.
-    pub cost_from: Option<UtcMillis>,
+    pub cost_from: Option<DayOrTime>,
+    /// The dated costs replace those with a later date.
+    pub replace_later_costs: bool,
     /// Add up lines with the same store and item.
     pub sum_duplicates: bool,
     /// Print what would change, without changing the cluster or writing the reject file.
@@ -98,8 +101,13 @@ impl ImportOptions {
         let reject_path = self.reject_file.clone().unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         check_outputs(&self.file, &[reject_path.as_path()])?;
         self.check_flags()?;
+        let cost_from = match self.cost_from {
+            Some(from) => Some(from.past_start(client, "--cost-from").await?),
+            None => None,
+        };
         let mut file = ImportFile::read(&self, client, out, &reject_path).await?;
-        file.entries.cost_from = self.cost_from;
+        file.entries.cost_from = cost_from;
+        file.entries.replaces_later_costs = self.replace_later_costs;
         Import { options: &self, client, out, file }.execute(&reject_path).await
     }
 

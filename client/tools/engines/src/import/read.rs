@@ -18,7 +18,7 @@ use super::table::StockTable;
 use super::{ImportOptions, Mode, originals, variants};
 use crate::clock;
 use crate::cluster::known_stores::StoreCheck;
-use crate::cluster::{known_items, known_stores, members};
+use crate::cluster::{known_items, known_stores, members, time_zone};
 use crate::files::rejects::Rejects;
 use crate::output::Output;
 use crate::output::failure::Failure;
@@ -59,7 +59,7 @@ impl ImportFile {
         reject_path: &Path,
     ) -> Result<Self, Failure> {
         let as_of = match options.mode {
-            Mode::Set => Some(as_of::resolve(options.as_of, &options.file, options.saved_at).await?),
+            Mode::Set => Some(as_of::resolve(client, options.as_of, &options.file, options.saved_at).await?),
             Mode::Create => None,
         };
         let assumed_time = as_of.filter(|_| options.as_of.is_none());
@@ -77,6 +77,7 @@ impl ImportFile {
         } else {
             known_items::fetch(client, None).await?
         };
+        time_zone::fill(client, &mut reader.known_items().time_zone).await?;
         known_items::add_spellings(client, reader.known_items()).await?;
         let file = if options.dry_run { None } else { Some(Rejects::create(reject_path, args.raw)?) };
         let mut rejections = Rejections::new(file, options.max_listed);

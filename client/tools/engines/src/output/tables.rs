@@ -7,6 +7,7 @@ use std::time::Duration;
 use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
+use holdfast_files::money;
 use holdfast_sdk::api::{
     Hold, HoldLine, MergePreviewStore, OffSale, OrderEvent, Record, ReportedTotals, Row, Transfer,
 };
@@ -209,6 +210,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
             or_blank(transfer.excess),
             or_blank(transfer.kind.as_ref()),
             or_blank(transfer.supplier.as_ref()),
+            or_blank(transfer.cost.clone().map(|cost| money::format_cost(cost.into()))),
             or_blank(transfer.expected_at.as_ref()),
             or_blank(transfer.reference.as_ref()),
             reported(&transfer.reported),
@@ -226,7 +228,8 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
         "shortfall",
         "returned",
     ];
-    let optional = ["requested", "excess", "kind", "supplier", "expected at", "reference", "reported"];
+    let optional =
+        ["requested", "excess", "kind", "supplier", "cost", "expected at", "reference", "reported"];
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 

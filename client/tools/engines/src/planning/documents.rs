@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use comfy_table::Table;
 use holdfast_planner::Suggestion;
 use holdfast_sdk::api::{CatalogItem, Money, MoneyTotals};
-use holdfast_sdk::model::{Amount, Currency, Reference, Unit, name_key};
+use holdfast_sdk::model::{Cost, Currency, Reference, Unit, name_key};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 
@@ -23,18 +23,19 @@ pub struct Terms {
 
 struct ItemTerms {
     supplier: Option<Reference>,
-    cost: Option<Amount>,
+    cost: Option<Cost>,
     unit: Option<Unit>,
 }
 
 impl Terms {
     pub fn add(&mut self, entry: CatalogItem) {
-        if entry.supplier.is_none() && entry.cost.is_none() {
+        let cost = entry.exact();
+        if entry.supplier.is_none() && cost.is_none() {
             return;
         }
         let supplier =
             entry.supplier.map(|name| self.spellings.entry(name_key(name.as_str())).or_insert(name).clone());
-        let terms = ItemTerms { supplier, cost: entry.cost.map(Amount::from), unit: entry.unit };
+        let terms = ItemTerms { supplier, cost, unit: entry.unit };
         self.items.insert(entry.item_id.to_string(), terms);
     }
 

@@ -16,7 +16,7 @@ use serde_json::Value;
 use super::input::DAY_SECONDS;
 use super::listing::Listing;
 use crate::clock;
-use crate::cluster::known_items;
+use crate::cluster::{known_items, time_zone};
 use crate::output::failure::Failure;
 use crate::output::{Output, quantity};
 
@@ -117,7 +117,9 @@ impl SalesOptions {
     ) -> Result<Option<SalesFile>, Failure> {
         let Some(path) = &self.sales else { return Ok(None) };
         listing.check_input(path)?;
-        let as_of = self.as_of().map_err(Failure::Usage)?;
+        let mut reading = self.reading.clone();
+        time_zone::fill(client, &mut reading.time_zone).await?;
+        let as_of = self.as_of(&reading).map_err(Failure::Usage)?;
         let mut known = known_items::fetch(client, None).await?;
         if self.reading.selection.split_variants {
             known_items::add_stocked(client, None, &mut known).await?;
@@ -126,7 +128,7 @@ impl SalesOptions {
             known.scale_labels = client.scale_labels().await?.rules;
         }
         let bar = out.byte_progress(0, "read");
-        let mut reader = PastSaleReader::open(path, &self.reading, store, known, &bar)?;
+        let mut reader = PastSaleReader::open(path, &reading, store, known, &bar)?;
         let mut file = SalesFile { path: path.clone(), as_of, store: store.cloned(), ..SalesFile::default() };
         while let Some((line, outcome)) = reader.next()? {
             match outcome {
@@ -147,11 +149,11 @@ impl SalesOptions {
         Ok(Some(file))
     }
 
-    fn as_of(&self) -> Result<Option<UtcMillis>, String> {
+    fn as_of(&self, reading: &PastSalesArgs) -> Result<Option<UtcMillis>, String> {
         let time = match self.as_of.as_deref() {
             None => return Ok(None),
             Some("now") => clock::now(),
-            Some(text) => self.reading.instant(text).ok_or_else(|| {
+            Some(text) => reading.instant(text).ok_or_else(|| {
                 format!(
                     "--as-of must be a date or a time, such as 2026-04-07 or 2026-04-07T18:00, got {text:?}"
                 )

@@ -1,7 +1,9 @@
 //! Writes and reads a run's changes of settings and of the catalog, which an import makes and an undo takes back.
 
 use holdfast_sdk::api::{self, BatchCommand, RowPolicy, RunChange};
-use holdfast_sdk::model::{CatalogItem, Command, ItemDetails, ItemId, Reason, RunId, StopSale, StoreId};
+use holdfast_sdk::model::{
+    CatalogItem, Command, ItemDetails, ItemId, Reason, RunId, StopSale, StoreId, UtcMillis,
+};
 use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 
@@ -68,16 +70,17 @@ pub async fn exist(client: &Client, run: RunId) -> Result<bool, Error> {
 
 /// The entry must be complete, because a conditional put states a hash of it.
 pub fn entry_of(item: api::CatalogItem) -> CatalogItem {
-    let mut entry = CatalogItem::new(item.item_id);
+    let mut entry = CatalogItem::new(item.item_id.clone());
+    let dated = |it: &api::DatedCost| (api::time::parse(&it.from).unwrap_or_default(), it.exact());
+    if item.cost_history.is_empty() {
+        entry.tagged.set_cost_from(UtcMillis(0), item.exact());
+    } else {
+        entry.tagged.set_costs(item.cost_history.iter().map(dated));
+    }
     entry.name = item.name;
     (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
     (entry.tagged.category, entry.tagged.supplier) = (item.category, item.supplier);
-    (entry.tagged.attributes, entry.tagged.cost) = (item.attributes, item.cost.map(Into::into));
-    if !item.cost_history.is_empty() {
-        let dated =
-            |it: api::DatedCost| (api::time::parse(&it.from).unwrap_or_default(), it.cost.map(Into::into));
-        entry.tagged.set_costs(item.cost_history.into_iter().map(dated));
-    }
+    entry.tagged.attributes = item.attributes;
     entry.tagged.stop_sale = item.stop_sale.map(|stated| {
         let mut stop = StopSale::default();
         stop.reason = Reason::new(stated.reason).ok();
@@ -106,7 +109,7 @@ pub fn with_details(put: Command, change: impl FnOnce(&mut ItemDetails)) -> Comm
     put.with_tagged(|it| change(it.item_details.get_or_insert_default()))
 }
 
-/// Builds the command that changes an entry. It is safe to repeat.
+/// Builds the command that changes an entry, apart from its costs. It is safe to repeat.
 pub fn put(
     before: Option<&CatalogItem>,
     after: &CatalogItem,
@@ -120,7 +123,6 @@ pub fn put(
     details.category = (new.category != old.category).then_some(new.category);
     details.supplier = (new.supplier != old.supplier).then_some(new.supplier);
     details.attributes = (new.attributes != old.attributes).then_some(new.attributes);
-    details.cost = (new.cost != old.cost).then_some(new.cost);
     Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
         it.item_details = details.if_any().cloned().map(Box::new);
         it.correction = is_correction;

@@ -39,18 +39,20 @@ fn take_back<T: Clone + PartialEq>(value: &mut T, before: &T, after: &T) {
     }
 }
 
-/// Removes the costs that a change has added, and restores those that it has replaced. A cost that was set since stays, and still
-/// replaces those after it.
+/// Removes the costs that a change has added, and restores those that it has replaced. A cost that was set since stays.
 fn take_back_costs(tags: &mut TaggedItem, before: &TaggedItem, after: &TaggedItem) {
     let [current, before, after] = [&*tags, before, after].map(TaggedItem::costs);
     let is_added = |cost: &_| after.contains(cost) && !before.contains(cost);
-    // A cost that was dated earlier since has replaced the whole change.
-    if after.last().is_some_and(|last| !current.contains(last)) && !current.iter().any(is_added) {
+    let has_result = if after.iter().any(is_added) {
+        current.iter().any(is_added)
+    } else {
+        after.last().is_none_or(|last| current.contains(last))
+    };
+    if !has_result {
         return;
     }
-    let next = current.iter().find(|cost| after.last().is_none_or(|last| cost.0 > last.0));
-    let replaced =
-        before.iter().filter(|cost| !after.contains(cost) && next.is_none_or(|next| cost.0 < next.0));
+    let replaced = before.iter().filter(|cost| !after.contains(cost));
+    // Of two costs with one date, the last prevails.
     let mut costs = Vec::from_iter(replaced.chain(current.iter().filter(|cost| !is_added(cost))).copied());
     costs.sort_by_key(|(from, _)| *from);
     tags.set_costs(costs);
@@ -65,7 +67,7 @@ pub fn describe_earlier_costs(current: &TaggedItem, result: &TaggedItem) -> Opti
             |&(from, cost)| json!({"from": api::time::rfc3339(from), "cost": cost.map(api::ItemCost::from)}),
         ))
     });
-    (current.cost == result.cost && before != after).then_some(FieldUndo {
+    (current.exact_cost() == result.exact_cost() && before != after).then_some(FieldUndo {
         field: "costHistory",
         before: removed,
         after: restored,
@@ -128,6 +130,7 @@ impl Fields for CatalogItem {
     fn to_json(&self) -> Value {
         let mut entry = json!(api::CatalogItem::from(self));
         entry["tracked"] = json!(!self.tagged.untracked);
+        entry["cost"] = json!(self.tagged.exact_cost().map(api::ItemCost::from));
         entry
     }
 }
@@ -183,17 +186,21 @@ mod tests {
         // Each cost is a digit for its amount and one for its time.
         let tags = |costs: &[u8]| {
             let mut tags = TaggedItem::default();
-            let amount = |cost: u8| Amount::new((cost / 10).into(), "EUR".parse().unwrap()).ok();
+            let amount =
+                |cost: u8| Amount::new((cost / 10).into(), "EUR".parse().unwrap()).ok().map(Into::into);
             tags.set_costs(costs.iter().map(|&cost| (UtcMillis((cost % 10).into()), amount(cost))));
             tags
         };
-        let cases: [[&[u8]; 4]; 9] = [
+        let cases: [[&[u8]; 4]; 12] = [
             [&[11], &[11, 22], &[11, 22], &[11]],
             [&[11], &[11, 22], &[11, 22, 33], &[11, 33]],
             [&[11], &[11, 22], &[11, 22, 13], &[11]],
             [&[], &[22], &[22, 33], &[33]],
             [&[11, 23, 35], &[11, 42], &[11, 42], &[11, 23, 35]],
-            [&[11, 23, 35], &[11, 42], &[11, 42, 54], &[11, 23, 54]],
+            [&[11, 23, 35], &[11, 42], &[11, 42, 56], &[11, 23, 35, 56]],
+            [&[11, 35], &[11, 42, 35], &[11, 42, 35], &[11, 35]],
+            [&[11, 22, 35], &[11, 42, 35], &[11, 42, 53, 35], &[11, 22, 53, 35]],
+            [&[11, 22, 35], &[11, 42, 35], &[11, 52, 35], &[11, 52, 35]],
             [&[11, 23], &[11, 42], &[11, 52], &[11, 52]],
             [&[11, 23], &[11], &[11], &[11, 23]],
             [&[10], &[20], &[20, 33], &[10, 33]],

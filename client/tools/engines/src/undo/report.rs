@@ -288,10 +288,8 @@ fn value_text(field: &str, value: &Value) -> String {
     match (field, value) {
         (_, Value::Null) => "none".to_owned(),
         (_, Value::String(text)) => text.clone(),
-        ("cost", _) => ItemCost::deserialize(value).map_or_else(
-            |_| value.to_string(),
-            |cost| money::format(cost.amount_minor.cast_signed(), cost.currency),
-        ),
+        ("cost", _) => ItemCost::deserialize(value)
+            .map_or_else(|_| value.to_string(), |cost| money::format_cost(cost.into())),
         ("costHistory", Value::Array(costs)) if costs.is_empty() => "none".to_owned(),
         ("costHistory", Value::Array(costs)) => {
             let dated = |it: &Value| {

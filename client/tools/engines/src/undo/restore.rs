@@ -256,7 +256,7 @@ impl EntryPlan<'_> {
             // This precedes a deletion too, which keeps an entry's costs.
             restored.tagged.set_costs(costs.clone());
             let command = put(Some(&self.current), &restored, true, true);
-            commands.push(with_details(command, |it| (it.cost, it.costs) = (None, Some(costs))));
+            commands.push(with_details(command, |it| it.set_costs(costs)));
         } else if restored != self.current {
             commands.push(put(Some(&self.current), &restored, true, true));
         }

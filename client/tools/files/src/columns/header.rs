@@ -49,6 +49,7 @@ pub enum Field {
     Supplier,
     Attributes,
     Cost,
+    CostPer,
     Currency,
     StopSale,
     State,
@@ -66,7 +67,7 @@ pub enum Field {
 
 impl Field {
     /// The fields of an item's catalog entry.
-    pub const CATALOG: [Self; 15] = [
+    pub const CATALOG: [Self; 16] = [
         Self::Unit,
         Self::Tracked,
         Self::Name,
@@ -80,6 +81,7 @@ impl Field {
         Self::Supplier,
         Self::Attributes,
         Self::Cost,
+        Self::CostPer,
         Self::Currency,
         Self::StopSale,
     ];
@@ -114,6 +116,7 @@ impl Field {
             Self::Supplier => "supplier",
             Self::Attributes => "attributes",
             Self::Cost => "cost",
+            Self::CostPer => "costPer",
             Self::Currency => "currency",
             Self::StopSale => "stopSale",
             Self::State => "tradingState",
@@ -175,6 +178,7 @@ impl FromStr for ColumnChoice {
             "supplier" => Field::Supplier,
             "attributes" => Field::Attributes,
             "cost" => Field::Cost,
+            "costper" => Field::CostPer,
             "currency" => Field::Currency,
             "stopsale" => Field::StopSale,
             "tradingstate" | "state" => Field::State,
@@ -186,7 +190,7 @@ impl FromStr for ColumnChoice {
             "expectedat" => Field::ExpectedAt,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, category, supplier, attributes, cost, currency, stopSale, basket, date, time, place, tradingState, pausedFrom, pausedUntil, from, to, reference or expectedAt"
+                    "{field:?} is not a field; use store, item, quantity, reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency, stopSale, basket, date, time, place, tradingState, pausedFrom, pausedUntil, from, to, reference or expectedAt"
                 ));
             }
         };

@@ -8,6 +8,9 @@ use holdfast_model::{
     Code, CodeIndex, Currency, Identified, ItemId, ItemName, ItemRef, Quantity, Reference, ScaleLabel,
     StoreId, Unit, identify,
 };
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
 use super::header::Field;
 
@@ -34,6 +37,8 @@ pub struct KnownItems {
     spellings: HashMap<String, Vec<ItemId>>,
     /// The cluster's rules for the labels of scales.
     pub scale_labels: Vec<ScaleLabel>,
+    /// The chain's time zone, by which a file's dates are past or not. `None` stands for UTC.
+    pub time_zone: Option<TimeZone>,
     /// The items that have rows, which need no entry. Only `--split-variants` needs them.
     pub stocked: HashSet<ItemId>,
     /// For each ID in an import with `--split-variants`, the IDs of its variants, or none if it stays one item.
@@ -74,6 +79,11 @@ impl KnownItems {
         self.items.insert(entry.item_id, known);
     }
 
+    /// The chain's date at `time`.
+    pub(super) fn date_at(&self, time: Timestamp) -> Date {
+        self.time_zone.clone().unwrap_or(TimeZone::UTC).to_datetime(time).date()
+    }
+
     pub(super) fn untidy_text(&self, item: &ItemId, field: Field) -> Option<&str> {
         let (_, text) = self.items.get(item)?.untidy.iter().find(|(known, _)| *known == field)?;
         Some(text)
@@ -109,6 +119,11 @@ impl KnownItems {
 
     pub(super) fn has_cost(&self, item: &ItemId) -> bool {
         self.items.get(item).is_some_and(|known| known.currency.is_some())
+    }
+
+    /// Returns whether any item has a cost, which shows that the caller's role sees costs.
+    pub fn has_costs(&self) -> bool {
+        !self.currencies.is_empty()
     }
 
     /// Returns the currency of the item's cost, or else that of all costs in the catalog.

@@ -26,9 +26,9 @@ pub struct ListArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
-    /// Time zone of the times that have no offset, such as Europe/Madrid [default: this machine's]
+    /// Time zone of the times that have no offset, such as Europe/Madrid [default: the chain's]
     #[arg(long, value_name = "ZONE", value_parser = TimeZone::get)]
-    time_zone: Option<TimeZone>,
+    pub time_zone: Option<TimeZone>,
     /// Order of a date such as 03/02/2027 [default: the one that the file's other dates prove]
     #[arg(long, value_enum, value_name = "ORDER")]
     date_order: Option<DateOrder>,
@@ -109,7 +109,7 @@ impl ListArgs {
         column: usize,
         (time_of_day, is_day_first): (&str, Option<bool>),
     ) -> Result<UtcMillis, Message> {
-        let zone = self.time_zone.clone().unwrap_or_else(TimeZone::system);
+        let zone = self.time_zone.clone().unwrap_or(TimeZone::UTC);
         let (name, text) = (source.header.name(column), source.text(column));
         let is_day_first = self
             .date_order

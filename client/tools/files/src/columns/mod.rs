@@ -5,6 +5,7 @@
 mod baseline;
 mod catalog;
 mod content;
+mod cost;
 mod counts;
 mod header;
 mod ids;
@@ -58,7 +59,7 @@ use crate::message::Message;
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
     /// quantity; also reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode,
-    /// caseQty, component, componentQty, category, supplier, attributes, cost, currency and stopSale for import, and basket for
+    /// caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency and stopSale for import, and basket for
     /// replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,

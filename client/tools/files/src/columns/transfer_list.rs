@@ -5,25 +5,29 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use clap::{Args, ValueEnum};
-use holdfast_model::{Code, ItemId, Quantity, Reference, StoreId, TransferId, UtcMillis};
+use holdfast_model::{
+    Code, Cost, Currency, ItemId, MAX_UNIT_DECIMALS, Quantity, Reference, StoreId, TransferId, Unit,
+    UtcMillis,
+};
 
 use super::catalog::tidy_name;
+use super::cost::{CostColumns, per_column, split_currency};
 use super::header::{Choices, Field, Header, Names, key};
 use super::lists::{List, ListArgs, Parsed, check_unaltered, filled, read_all};
 use super::meaning::{FileKind, Role};
-use super::number::DecimalMark;
+use super::number::{DecimalMark, scaled};
 use super::sales::sale_times::{TimeColumns, proven_order};
 use super::source::{HELD_BACK, Mapping, REPEATED_LINE, Source};
 use super::stock::layout::{Layout, UNTRACKED};
 use super::stock::plan::StoreSource;
 use super::words::{
-    BARCODE, BARCODE_ES_PT, CASES, ORDERED, OUTSTANDING, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY,
-    QUANTITY_ES_PT, REFERENCE, REFERENCE_ES_PT, SETTLED, SHOP, SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER,
-    SUPPLIER_ES_PT,
+    BARCODE, BARCODE_ES_PT, CASES, COST, COST_ES_PT, CURRENCY, ORDERED, OUTSTANDING, PIECES_ES_PT, PRODUCT,
+    PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, REFERENCE, REFERENCE_ES_PT, SELLING_PRICE, SETTLED, SHOP,
+    SHOP_ES_PT, SITE, SKU, SKU_ES_PT, SUPPLIER, SUPPLIER_ES_PT,
 };
 use super::{KnownItems, units};
-use crate::FileError;
 use crate::message::{Message, codes, quoted};
+use crate::{FileError, money};
 
 const SOURCE: &str = "fromstoreid fromstore from source sourcestore origin fromlocation origen origem desde \
     tiendaorigen sucursalorigen lojaorigem";
@@ -82,6 +86,18 @@ const EXPECTED_AT: Names = Names {
     ]],
 };
 
+/// Beside a unit cost, a bare `Cost` is the line's total. An average or a last cost is not what the supplier charges.
+const INVOICE_COST: Names = Names {
+    field: Field::Cost,
+    exact: "cost",
+    tiers: &[
+        &["unitcost costperitem costperunit costounitario costeunitario custounitario"],
+        &[COST],
+        &[COST_ES_PT],
+    ],
+};
+const CURRENCY_NAMES: Names = Names { field: Field::Currency, exact: "currency", tiers: &[&[CURRENCY]] };
+
 /// What the lines of a file are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum TransferKind {
@@ -113,6 +129,9 @@ pub struct TransferArgs {
     /// Reference of the lines that have none. The lines with one reference are one document
     #[arg(long)]
     reference: Option<Reference>,
+    /// Currency of the deliveries' costs for which the file states none, such as EUR [default: that of the item's cost]
+    #[arg(long)]
+    currency: Option<Currency>,
     /// Decimal mark of the file's numbers, which decides values such as 1,200 [default: the one that the file's other
     /// quantities prove]
     #[arg(long, value_enum, value_name = "MARK")]
@@ -152,6 +171,8 @@ pub struct TransferLine {
     pub lot: Option<u64>,
     /// When the goods are expected.
     pub expected_at: Option<UtcMillis>,
+    /// What the supplier charges for a delivery.
+    pub cost: Option<Cost>,
 }
 
 struct Columns {
@@ -162,6 +183,7 @@ struct Columns {
     supplier: Option<usize>,
     reference: Option<usize>,
     expected_at: Option<usize>,
+    cost: Option<CostColumns>,
     /// The order of day and month that the dates in `expected_at` prove.
     is_day_first: Option<bool>,
     /// The unread columns that must equal the quantity, and those that must be 0.
@@ -200,6 +222,7 @@ pub fn read_transfers(
     let is_header = |header: &Header| header.offers(&ITEM) && header.offers(&QTY);
     let mut source = args.list.open(path, args.decimal_mark, is_header)?;
     (source.items, source.has_whole_numbers) = (std::mem::take(items), args.whole_numbers);
+    source.currency = args.currency;
     // The digests of the lines, and by line number the keys of their two stores.
     let (digests, stores) = (RefCell::new(HashSet::new()), RefCell::new(HashMap::new()));
     let list = read_all(
@@ -242,7 +265,10 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     use Field::{ExpectedAt, From, Item, Quantity, Reference, Supplier, To, Unit};
     let (header, kind) = (&source.header, args.kind);
     let fields = [From, To, Item, Quantity, Unit, Supplier, Reference, ExpectedAt];
-    header.check_choices(&fields).map_err(|choice| vec![choice])?;
+    let has_costs = kind == TransferKind::Deliveries;
+    let cost_fields = CostColumns::fields(None).map(|(field, _)| field);
+    let known = [&fields[..], if has_costs { &cost_fields } else { &[] }].concat();
+    header.check_choices(&known).map_err(|choice| vec![choice])?;
     let export = || {
         let with = |id: &str, in_transit: &str| {
             let (id, status) = (header.position(id)?, header.position("status estado situacao")?);
@@ -271,6 +297,10 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let numbered = header.with_role(Role::Document, FileKind::Transfers).first().copied().filter(|_| is_open);
     let reference = numbered.or_else(|| find(&DOCUMENT, args.reference.is_none()));
     let (supplier, expected_at) = (find(&SUPPLIER_NAMES, false), find(&EXPECTED_AT, false));
+    let cost = if has_costs { find(&INVOICE_COST, false) } else { None };
+    let currency = cost.and_then(|_| find(&CURRENCY_NAMES, false));
+    let cost =
+        cost.map(|cost| CostColumns { cost, currency, per: choices.take(per_column(header)).flatten() });
     let item = choices.take(header.require(&ITEM, "itemId"));
     let quantity = choices.take(header.require(&QTY, "qty"));
     if let Some(column) = header.position(CASES).filter(|_| !header.is_chosen(Quantity)) {
@@ -294,6 +324,7 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
         supplier,
         reference,
         expected_at,
+        cost,
         is_day_first,
         export: export(),
     };
@@ -308,7 +339,11 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
         expected_at,
     ]);
     let status = found.export.map(|export| (Field::State, Some(export.status)));
-    let columns = used.chain(status).filter_map(|(field, column)| Some((field, column?, None))).collect();
+    let columns = used
+        .chain(CostColumns::fields(cost))
+        .chain(status)
+        .filter_map(|(field, column)| Some((field, column?, None)))
+        .collect();
     let layout = if found.export.is_some() { Layout::Holdfast } else { Layout::Plain };
     // Holdfast's exports and plans have the API's whole numbers.
     source.has_whole_numbers |=
@@ -349,6 +384,9 @@ fn parse(
     if let Some(&column) = differing.or(columns.settled.iter().find(|&&at| has_digit(at, '1'))) {
         return Err(codes::partly_delivered(quoted(source.header.name(column)), quoted(source.text(column))));
     }
+    let cost = columns.cost.filter(|columns| columns.is_stated(source, false));
+    let cost =
+        cost.map(|columns| invoice_cost(source, columns, quantity, &item, per_line, units)).transpose()?;
     let id = columns.export.and_then(|export| filled(source, Some(export.id)));
     let line = TransferLine {
         id: id
@@ -366,11 +404,53 @@ fn parse(
         expected_at: filled(source, columns.expected_at)
             .map(|at| args.list.time(source, at, ("23:59", columns.is_day_first)))
             .transpose()?,
+        cost,
     };
     if line.id.is_none() && line.reference.is_none() {
         return Err(codes::missing_reference());
     }
     Ok(Parsed::Data(line))
+}
+
+/// Reads the cost of what the column `quantity` counts, which may be cases of `per_line` or another measure than the item's, and
+/// converts it to that of a piece or a whole unit. The line has `units` in all.
+fn invoice_cost(
+    source: &mut Source,
+    columns: CostColumns,
+    quantity: usize,
+    item: &ItemId,
+    per_line: u64,
+    units: u64,
+) -> Result<Cost, Message> {
+    let (name, text) = (source.header.name(columns.cost).to_owned(), source.text(columns.cost).to_owned());
+    if let Some(price) = price_of_total(source, columns.cost, quantity) {
+        return Err(codes::cost_is_line_total(name, quoted(&text), quoted(source.header.name(price))));
+    }
+    let currency =
+        columns.currency(source, item)?.ok_or_else(|| codes::cost_without_currency(&name, quoted(&text)))?;
+    let cost = columns.read(source, item, currency, per_line, false)?;
+    let whole = 10_u128.pow(source.items.unit_of(item).map_or(0, Unit::decimals).into());
+    let measures = units::stated(source, quantity).zip(source.unit_of(item));
+    let is_converted = measures.is_some_and(|(name, unit)| !units::is_name_of(unit, name));
+    let cost = if per_line > 1 && whole > 1 {
+        money::scale_cost(cost, whole, 1)
+    } else if per_line == 1 && is_converted {
+        // The quantity may have been rounded, and the line's total must stay the invoice's.
+        let stated = u128::from(source.scaled(quantity, MAX_UNIT_DECIMALS)?.unsigned_abs());
+        money::scale_cost(cost, stated * whole, u128::from(units) * 10_u128.pow(MAX_UNIT_DECIMALS.into()))
+    } else {
+        Some(cost)
+    };
+    cost.ok_or_else(|| codes::too_large(name, quoted(&text)))
+}
+
+/// Returns the column of a price, if the record's `cost` is that price times its `quantity` and `--column` does not confirm it.
+fn price_of_total(source: &Source, cost: usize, quantity: usize) -> Option<usize> {
+    let price = source.header.position(SELLING_PRICE).filter(|_| !source.header.is_chosen(Field::Cost))?;
+    let thousandths = |column| scaled(split_currency(source.text(column)).0, None, 3).ok().map(i128::from);
+    let (each, qty, total) = (thousandths(price)?, thousandths(quantity)?, thousandths(cost)?);
+    // A total is rounded to the cent.
+    (qty > 1000 && total > each && (each * qty / 1000 - total).abs() < 10).then_some(price)
 }
 
 /// Rejects a weight or a volume of an item that is counted in pieces, unless `--column` confirms it.

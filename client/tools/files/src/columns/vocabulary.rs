@@ -133,6 +133,7 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::Supplier => "supplier vendor proveedor fornecedor",
         Field::Attributes => "attribut atribut option",
         Field::Cost => "cost custo",
+        Field::CostPer => "costper priceunit unidad",
         Field::Currency => "currency moneda moeda",
         Field::StopSale => "stop recall",
         Field::State => "stat estado",

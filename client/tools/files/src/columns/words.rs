@@ -100,6 +100,13 @@ pub const COST_ES_PT: &str = "costo coste costounitario costeunitario preciocost
 pub const DERIVED_COST: &str = "averagecost avgcost averageunitcost lastcost latestcost standardcost lastpurchaseprice \
     costopromedio costoprom costomedio costemedio costepromedio costopromedioponderado ultimocosto ultcosto costoultimo \
     ultimocoste costoactual costoestandar costoreposicion ultimopreciocompra customedio ultimocusto custoultimo custoatual";
+/// The number of units that a cost buys.
+pub const COST_PER: &str = "costper costpriceunit purchasepriceunit unidadpreciocompra";
+/// The same, unless it belongs to a selling price.
+pub const PRICE_UNIT: &str = "priceunit unidadprecio unidadepreco preiseinheit";
+/// A price that may be what the shop charges.
+pub const SELLING_PRICE: &str = "price unitprice salesprice saleprice sellingprice retailprice precio preciounitario \
+    precioventa pvp preco precounitario precovenda";
 pub const CURRENCY: &str = "currency currencycode costcurrency moneda divisa moeda";
 pub const STOP_SALE: &str = "stopsale stopsalereason ventadetenida ventasuspendida vendasuspensa";
 

@@ -135,6 +135,10 @@ messages! {
     booked_as_request() = "this line of the document is requested and has not left; ship it with holdfast transfer document ship";
     booked_for_other_supplier() = "another supplier's document has this reference and item; use another reference";
     booked_for_other_date() = "this line of the document is already booked, for another date; correct that with holdfast transfer change";
+    booked_at_other_cost() = "this line of the document is already booked, at another cost or without one; correct that with holdfast transfer change --cost";
+    cost_without_currency(column, value) = "{column} {value} has no currency; add a currency column, or pass --currency";
+    cost_is_line_total(column, value, price) = "{column} {value} seems to be the line's total, because it is the quantity times {price}; name the cost of one with --column cost=HEADER";
+    cost_in_closed_period(through) = "the cost was left out, because the books are closed through {through}; pass a later --cost-from, or reopen the period";
     value_left_out(column, value, detail) = "{column} {value} was left out: {detail}";
     invalid_barcode(column, value, detail) = "{column} {value} {detail}";
     barcode_in_use(barcode, owner) = "the barcode {barcode} was left out, because it belongs to {owner}";
@@ -175,7 +179,7 @@ messages! {
     catalog_column_unread(field, columns) = "no {field} was read: the columns {columns} could each be the {field}; choose one with --column {field}=HEADER";
     zero_restored(line, value, barcode) = "line {line}: the barcode {value} is a UPC without its leading zero, and was read as {barcode}, as were all like it";
     no_currency(line) = "line {line} is the first whose cost was not read, because it has no currency; add a currency column, or pass --currency";
-    rounded_cost(line, decimals, currency) = "line {line} is the first whose cost was rounded to the {decimals} decimals of {currency}";
+    rounded_cost(line, decimals) = "line {line} is the first whose cost was rounded to {decimals} decimals";
     lines_told_apart(column, item, values) = "the column {column} is not read, although it has {values} for {item}; such lines were taken for the same goods";
     unknown_states(column, values) = "the column {column} has the values {values}, whose meaning is unknown, so each such line counts; select the lines that do with --only";
 
@@ -190,7 +194,7 @@ messages! {
     other_cluster() = "the export is from another cluster, or from before a restore, so every cell is applied and not only the edited ones";
     items_held_back(count, item) = "items that have a rejected line, so that their other lines for its store were left out: {count}, such as {item}";
     units_adopted(count, items, unit, item, scale) = "{items} the file's unit; 1 {unit} of {item} is {scale} in the API and in -o json";
-    units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Their earlier movements stay whole numbers, and programs must now send fractions of the unit";
+    units_converted(count, item, unit) = "items whose stock was converted to the file's unit: {count}, such as {item} to {unit}. An undo keeps that. Reports keep their past values, but their earlier movements stay whole numbers, and programs must now send fractions of the unit";
     similar_new_store(store, existing) = "the new store {store} and the existing store {existing} differ only in punctuation";
     renamed_by_absence(new, old, advice) = "the file has new items, such as {new}, and lacks some that have stock, such as {old}; {advice}";
     catalog_not_imported(what, detail) = "{what} were not imported: {detail}";

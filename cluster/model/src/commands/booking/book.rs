@@ -116,6 +116,9 @@ impl Inventory {
         if by.recorded_reporter.is_some() && self.rules().reporters_on_movements {
             self.tag_last(step, |tagged| tagged.reporter = by.recorded_reporter);
         }
+        if kind == Received && by.cost.is_some() {
+            self.tag_last(step, |tagged| tagged.cost = by.cost.copied());
+        }
         if extra.ranking_buffer > 0 {
             self.tag_last(step, |tagged| tagged.ranking_buffer = extra.ranking_buffer);
         }
@@ -187,7 +190,11 @@ fn apply_movement(row: &mut Row, extra: &mut RowExtra, kind: MovementKind, qty: 
     use MovementKind as Kind;
     let units = qty.unsigned_abs();
     debug_assert!(
-        qty >= 0 || matches!(kind, Kind::Adjusted | Kind::Counted | Kind::Expected | Kind::Reversed),
+        qty >= 0
+            || matches!(
+                kind,
+                Kind::Adjusted | Kind::Counted | Kind::Expected | Kind::Reversed | Kind::Shortfall
+            ),
         "the kind {kind:?} gives the direction of its {qty} units"
     );
     match kind {

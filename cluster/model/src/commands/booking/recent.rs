@@ -30,10 +30,10 @@ impl Inventory {
     }
 
     /// Evicts all recent records beyond their class's size limit, and a bounded number of those past their time window. The bound grows
-    /// with the entry's number of `requests`, so that eviction keeps up. Runs, reviews and launches never expire by age here.
+    /// with the entry's number of `requests`, so that eviction keeps up. Runs, reviews, launches and books never expire by age here.
     pub(crate) fn forget_recent(&mut self, requests: usize) {
         for class in Class::ALL {
-            let never_ages = matches!(class, Class::Runs | Class::Reviews | Class::Launches);
+            let never_ages = matches!(class, Class::Runs | Class::Reviews | Class::Launches | Class::Books);
             let mut budget = if never_ages { 0 } else { FORGOTTEN_PER_ENTRY + requests };
             let is_per_store = self.is_limited_per_store(class);
             if is_per_store {

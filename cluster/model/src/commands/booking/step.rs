@@ -184,6 +184,8 @@ pub struct Attribution<'a> {
     pub within_launches: bool,
     /// Whether a receipt came on a row's route, and not as a store's event.
     pub is_row_receipt: bool,
+    /// The invoice cost that `Received` movements record.
+    pub cost: Option<&'a crate::Cost>,
 }
 
 impl<'a> Attribution<'a> {

@@ -74,7 +74,9 @@ impl Inventory {
         match what {
             OutcomeRef::Row(ix) => Outcome::Row(self.row_view(ix)),
             OutcomeRef::Hold(ix) => Outcome::Hold(self.hold_view(self.holds.get(ix))),
-            OutcomeRef::Transfer(ix) => Outcome::Transfer(self.transfer_view(self.transfers.get(ix))),
+            OutcomeRef::Transfer(ix) => {
+                Outcome::Transfer(self.transfer_view(self.transfers.get(ix)).without_cost())
+            }
             OutcomeRef::Order(ix) => Outcome::Order(self.order_view(self.orders.get(ix))),
             OutcomeRef::Ticked => Outcome::Ticked,
             OutcomeRef::Other(outcome) => *outcome,

@@ -48,6 +48,7 @@ impl<'a> Handler<'a> for DeleteItem<'a> {
             blank.tagged.copy_costs(old);
             blank.tagged.change_cost(state.clock.utc().0, None);
             blank.tagged.unit = old.unit.clone().filter(|_| blank.tagged.has_cost_history());
+            blank.tagged.conversion = old.conversion.filter(|_| blank.tagged.has_cost_history());
         }
         let content = if is_deleted { Err(&blank.tagged) } else { Ok(&blank) };
         state.store_entry(item, content, self.is_correction);

@@ -30,7 +30,7 @@ impl Inventory {
     }
 
     /// Refuses an item that needs a new slot in a full catalog.
-    pub(super) fn check_catalog_space(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
+    pub(crate) fn check_catalog_space(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
         let is_full = self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none();
         if is_full { Err(CatalogRefusal::Full) } else { Ok(()) }
     }
@@ -50,6 +50,7 @@ impl Inventory {
         let kept = self.catalog.kept_tags(item);
         if kept.has_cost_history() && !self.catalog.contains(item) && decimals(kept) == decimals(tagged) {
             tagged.copy_costs(kept);
+            tagged.conversion = kept.conversion;
         }
     }
 
@@ -61,7 +62,7 @@ impl Inventory {
 
     /// Stores an entry (`Ok`), or deletes it and keeps only its cost history (`Err`). A real change gives it a new catalog revision.
     /// With `is_correction`, the change also applies to late events from before it: see [`Self::supersede`].
-    pub(super) fn store_entry(&mut self, id: &ItemId, item: EntryContent<'_>, is_correction: bool) {
+    pub(crate) fn store_entry(&mut self, id: &ItemId, item: EntryContent<'_>, is_correction: bool) {
         if self.rules().dated_catalog {
             self.supersede(id, item.ok(), is_correction);
         }

@@ -2,9 +2,10 @@
 
 use crate::admission::work::{CODE, DATED_COST, PAIR};
 use crate::commands::prelude::*;
+use crate::tables::Row;
 use crate::{
-    CatalogItem, CatalogRefusal, ItemDetails, ItemPatch, MAX_CATALOG_CODE_BYTES, MAX_ITEM_PARTS, RunChange,
-    Unit,
+    CatalogItem, CatalogRefusal, Cost, ItemDetails, ItemPatch, MAX_CATALOG_CODE_BYTES, MAX_ITEM_PARTS,
+    PeriodRefusal, RunChange, TaggedItem, Unit, UnitConversion,
 };
 
 /// A field that is `None` stays unchanged.
@@ -83,11 +84,14 @@ impl PutItem<'_> {
         let item = &self.stated.item;
         let mut tagged = state.catalog.tags(item).clone();
         tagged.untracked = self.tracked.map_or(tagged.untracked, |tracked| !tracked);
+        let old_decimals = decimals(&tagged);
         tagged.unit = self.unit.map_or(tagged.unit, Option::<&Unit>::cloned);
         state.revive_costs(item, &mut tagged);
+        if decimals(&tagged) != old_decimals && state.rules().past_values_kept {
+            self.keep_past_values(state, &mut tagged, old_decimals);
+        }
         if let Some(details) = self.details {
-            tagged =
-                tagged.with_details(details.clone(), state.rules().dated_costs.then(|| state.clock.utc().0));
+            tagged = self.with_details(state, &tagged, details.clone())?;
         }
         let mut entry = CatalogItem { tagged, ..self.stated.clone() };
         if let Some(patch) = self.patch {
@@ -97,6 +101,61 @@ impl PutItem<'_> {
         }
         Ok(entry)
     }
+
+    /// Applies the stated `details` to `old`, without changing the costs of a closed period.
+    fn with_details(
+        &self,
+        state: &Inventory,
+        old: &TaggedItem,
+        mut details: ItemDetails,
+    ) -> Result<TaggedItem, CatalogRefusal> {
+        // A program that puts an entry back as it has read it may know only the rounded cost.
+        let is_rounded = |cost: Cost| details.stated_cost() == Some(Some(cost.rounded().into()));
+        if self.patch.is_none()
+            && details.cost_from.is_none()
+            && details.costs.is_none()
+            && old.exact_cost().is_some_and(is_rounded)
+        {
+            details.set_cost(old.exact_cost());
+        }
+        let from = details.cost_from;
+        let mut new = old.clone().with_details(details, state.rules(), state.clock.utc().0);
+        if let Some(last) = state.books().periods.last() {
+            if from.is_some_and(|from| from <= last.end) && new.costs() != old.costs() {
+                return Err(CatalogRefusal::Period(PeriodRefusal::CostInClosedPeriod(last.through)));
+            }
+            new.keep_closed_costs(old, last.end);
+        }
+        Ok(new)
+    }
+
+    /// Keeps the value of the item's past when the decimals of its unit change. If 9 becomes 9.000 kg, the earlier quantities are read
+    /// in the new unit. If it becomes 0.009 kg, the earlier costs are restated for that unit instead. A correction does neither.
+    fn keep_past_values(&self, state: &Inventory, tagged: &mut TaggedItem, old_decimals: u8) {
+        let (new_decimals, now) = (decimals(tagged), state.clock.utc().0);
+        let rows = || state.item_slots(&self.stated.item).iter().map(|&ix| state.rows.get(ix));
+        let has_traded = |row: &Row| {
+            row.on_hand() != 0 || row.sold.get() + row.received.get() + row.transferred_in.get() > 0
+        };
+        let is_converted = self.details.is_some_and(|details| details.converts_quantities)
+            || (!self.keep_quantities && !self.is_correction && rows().any(|row| row.version.get() > 1));
+        if is_converted && old_decimals == 0 && tagged.conversion.is_none() {
+            let factor = 10_u64.saturating_pow(new_decimals.into());
+            tagged.conversion = Some(UnitConversion { after: state.clock.last_seq, at: now, factor });
+        } else if !self.is_correction && rows().any(has_traded) {
+            let current = tagged.exact_cost();
+            tagged.rescale_costs(old_decimals, new_decimals);
+            if self.details.is_none_or(|details| details.cost.is_none()) {
+                tagged.change_cost(now, current);
+            }
+        } else {
+            tagged.conversion = None;
+        }
+    }
+}
+
+fn decimals(tagged: &TaggedItem) -> u8 {
+    tagged.unit.as_ref().map_or(0, Unit::decimals)
 }
 
 impl Inventory {

@@ -73,6 +73,7 @@ impl Inventory {
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
         let is_fast_path = is_plain && !may_match && !may_name_order;
         if let Some(ix) = self.find_live_row(store, item).filter(|_| is_fast_path) {
+            self.check_fact_cost(by, fact)?;
             self.book_change(step, by, ix, fact, qty, receipt)?;
             return Ok(Success::applied(ix.slot()));
         }

@@ -2,7 +2,7 @@
 
 use crate::commands::prelude::*;
 use crate::commands::reversals::tracking::standing_goods;
-use crate::tables::recent::events::{EventKind, Report, Sender};
+use crate::tables::recent::events::{EventKind, Particulars, Report, Sender};
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
 use crate::wire::key::event_id;
@@ -20,7 +20,7 @@ impl Report {
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
             reporter: by.reporter.map_or(Sender::Document, Sender::Stated),
-            is_store_assumed: false,
+            particulars: Particulars::of_cost(by.cost),
         }
     }
 
@@ -64,7 +64,7 @@ impl Report {
             reason: first.tagged.reason.clone(),
             reference: first.tagged.reference.clone(),
             reporter: Sender::Document,
-            is_store_assumed: false,
+            particulars: Particulars::of_cost(first.tagged.cost.as_deref()),
         })
     }
 
@@ -76,6 +76,7 @@ impl Report {
             reference: self.reference.as_ref(),
             code,
             recorded_reporter: if let Sender::Stated(it) = self.reporter { Some(it) } else { None },
+            cost: self.particulars.cost(),
             ..Attribution::default()
         }
     }
@@ -94,6 +95,7 @@ impl Inventory {
         fact: &FactRef<'_>,
         seq_is_last_seen: bool,
     ) -> Result<Report, Refusal> {
+        self.check_fact_cost(by, fact)?;
         let rule = self.qty_rule(by.qty_counts, fact.kind.qty_rule());
         let (what, qty) = match fact.kind {
             FactKind::Sale(qty) => (EventKind::Sale(None), Some(qty)),
@@ -132,7 +134,13 @@ impl Inventory {
             StoreEventKind::Return { order, .. } => (EventKind::Return(Some(order)), Some(order)),
             StoreEventKind::TakeBack { .. } => (EventKind::Return(None), None),
             StoreEventKind::Substitution { .. } => (EventKind::Sale(None), None),
-            StoreEventKind::Receipt { transfer, .. } => (EventKind::Delivery(Some(transfer)), None),
+            StoreEventKind::Receipt { transfer, ref item, .. } => {
+                if let Some(cost) = by.cost {
+                    self.check_cost(item, Some(event.event.occurred_at), cost)?;
+                    self.transfers.find(transfer).map_or(Ok(()), |ix| self.check_delivery_cost(ix, cost))?;
+                }
+                (EventKind::Delivery(Some(transfer)), None)
+            }
             StoreEventKind::Waste { block, .. } => (EventKind::Waste(block), None),
             StoreEventKind::Adjustment { is_gain, .. } => (EventKind::Adjustment { is_gain }, None),
             StoreEventKind::Void { event: ref voided } => {

@@ -3,6 +3,7 @@
 use crate::commands::prelude::*;
 use crate::{
     CatalogItem, CatalogRefusal, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, MAX_MERGED_RECORDS, Merge, MergeRefusal,
+    TaggedItem,
 };
 
 /// The most kits that one step changes. Each can have 64 codes and 64 components to index again.
@@ -127,12 +128,30 @@ impl Inventory {
             {
                 kept.absorb(other);
             }
+            if self.rules().past_values_kept {
+                self.keep_both_pasts(&mut alias.tagged, &mut target.tagged);
+            }
             target.tagged = target.tagged.completed_from(alias.tagged.clone());
         }
         (alias.tagged.merged_into, alias.tagged.stop_sale) = (Some(into.clone()), None);
         alias.tagged.launch = None;
         target.name = target.name.or_else(|| alias.name.clone());
         Ok((alias, target))
+    }
+
+    /// Leaves each item the costs of its own past. An alias that has the same as its target drops them, so that a cost which is later
+    /// dated before a rename applies to both ids.
+    fn keep_both_pasts(&self, alias: &mut TaggedItem, target: &mut TaggedItem) {
+        let (now, _) = self.clock.utc();
+        if !target.has_costs() {
+            target.copy_costs(alias);
+        } else if target.cost.is_none() {
+            target.change_cost(now, alias.exact_cost());
+        }
+        if alias.costs() == target.costs() {
+            alias.hide_costs();
+        }
+        alias.merged_at = Some(now);
     }
 
     /// Refuses a merge while an unfinished stocktake has counted `item`, or covers either id in a store that stocks `item`. Only the people

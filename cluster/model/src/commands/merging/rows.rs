@@ -169,12 +169,16 @@ impl Inventory {
             return;
         }
         let id = transfer.id;
+        let shipped = if transfer.is_delivery() { 0 } else { transfer.in_transit() };
         self.index_blocked_transfer(ix);
         self.book_transfer(step, by, id, old.slot(), MovementKind::Expected, 0);
         self.annotate_incoming(step, ix);
         step.annotate(|detail| detail.incoming.iter_mut().for_each(|incoming| incoming.qty = 0));
         self.book_transfer(step, by, id, new.slot(), MovementKind::Expected, 0);
         self.annotate_incoming(step, ix);
+        if self.rules().past_values_kept {
+            self.tag_last(step, |tagged| tagged.merged_in_transit = shipped);
+        }
     }
 
     /// Lets receipts on row `new` find the ended deliveries of a row that was merged into it.

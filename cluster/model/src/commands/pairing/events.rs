@@ -29,7 +29,7 @@ impl Inventory {
         let is_rebooking = first_booked.is_some();
         // Ignore a time in the future. But a time that was accepted once stands, even if UTC has stepped back since.
         let mut time = report.occurred_at.filter(|time| is_rebooking || *time <= now);
-        // A new receipt cannot predate its shipment, so its time is raised. One that has waited keeps it: the shipment was entered late.
+        // A new receipt cannot predate its shipment, so its time is raised. `date_after_shipment` does so for one that has waited.
         if let EventKind::Delivery(Some(transfer)) = report.what
             && !is_rebooking
         {

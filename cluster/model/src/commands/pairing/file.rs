@@ -6,7 +6,7 @@
 use super::shares::sum_by_row;
 use crate::commands::prelude::*;
 use crate::dedup::StoredOutcome;
-use crate::tables::recent::events::{EventKind, Report, Sender};
+use crate::tables::recent::events::{EventKind, Particulars, Report, Sender};
 use crate::tables::reports::{Act, FiledReport, ReportFile};
 use crate::types::stores::reporter::PackedReports;
 use crate::wire::key::{filed_event_id, filed_record_id};
@@ -79,6 +79,7 @@ impl FiledReport {
             reason: self.reason.as_ref(),
             reference: self.reference.as_ref(),
             recorded_reporter: self.is_stated.then_some(self.reporter),
+            cost: self.cost.as_ref().or(self.paired_cost.as_ref()),
             ..Attribution::default()
         }
     }
@@ -112,7 +113,9 @@ impl FiledReport {
             actor: report.actor.clone(),
             reason: report.reason.clone(),
             reference: report.reference.clone(),
-            is_store_assumed: report.is_store_assumed,
+            is_store_assumed: report.particulars == Particulars::StoreAssumed,
+            cost: report.particulars.stated_cost(),
+            paired_cost: report.particulars.paired_cost(),
             is_row_receipt: report.reporter == Sender::Row,
             is_by_reference: report.what == EventKind::Delivery(None),
             ..Self::default()
@@ -141,6 +144,7 @@ impl FiledReport {
             occurred_at: Some(UtcMillis(self.occurred_at_ms)),
             goods: self.goods.iter().map(|line| (line.item.clone(), line.qty)).collect(),
             reporter,
+            particulars: Particulars::of_cost(self.cost.as_ref()),
             ..Report::new(store, None, self.by(), kind)
         }
     }

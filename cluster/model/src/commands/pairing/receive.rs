@@ -46,6 +46,7 @@ impl<'a> Handler<'a> for ReceiveTransfer {
         let Self { qty, allow_excess, mut conditions, .. } = *self;
         let ix = cx.transfer(self.transfer)?;
         state.check_is_shipped(ix)?;
+        cx.by.cost.map_or(Ok(()), |cost| state.check_delivery_cost(ix, cost))?;
         if !state.rules().filed_reports {
             return state.receive_transfer(step, cx.by, ix, qty, allow_excess, conditions);
         }
@@ -108,7 +109,9 @@ impl Inventory {
             report.goods = Vec::from_iter(line_of(&row, unreported.max(open)));
         }
         // A request that names its reporter or its time may repeat units that others have already received.
-        let is_duplicate = (report.is_stated || report.is_dated) && qty <= unreported;
-        qty <= open || request.allow_excess || is_duplicate
+        let findable = self.findable_units(transfer);
+        let is_duplicate =
+            (report.is_stated || report.is_dated) && qty <= unreported.saturating_add(findable);
+        qty <= open + findable || request.allow_excess || is_duplicate
     }
 }

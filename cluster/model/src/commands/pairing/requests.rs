@@ -35,6 +35,7 @@ impl Inventory {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
+            cost: by.cost.copied(),
             ..FiledReport::default()
         };
         let incoming = Some(IncomingReport { id, occurred_at, last: None });

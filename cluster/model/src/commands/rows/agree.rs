@@ -47,6 +47,7 @@ impl<'a> Handler<'a> for Agree<'a> {
                 recorded_at: state.clock.now,
                 actor: cx.by.actor.cloned(),
                 withdrawn_rows: 0,
+                recorded_at_utc: state.rules().fixed_agreement_times.then(|| state.clock.utc().0),
             };
             let agreement = Agreement::new(request.store.clone(), request.run, terms);
             state.agreements.add(&mut state.sums.keys, store, agreement)

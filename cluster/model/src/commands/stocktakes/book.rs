@@ -122,6 +122,13 @@ impl Inventory {
         if is_kit || self.stocked_as(name.store, name.item) != *name.item {
             return Ok(CountResult::Failed);
         }
+        // The row began with stock after the counting, so nobody could have tallied it.
+        if self.rules().zeroing_follows_tallies
+            && planned.tallied.is_none()
+            && past.history == RowHistory::CreatedLater
+        {
+            return Ok(CountResult::Superseded);
+        }
         let ix = self.row_or_create(step, by, name);
         let as_of_seq = planned.occurred.seq;
         let count_of = |counted| FactRef {

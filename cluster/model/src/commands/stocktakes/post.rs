@@ -2,6 +2,8 @@
 
 use super::check_open;
 use crate::commands::prelude::*;
+use crate::state::early_count_time;
+use crate::tables::stocktakes::StocktakeRecord;
 use crate::{StocktakeStatus, StocktakeView, Uncounted};
 
 pub struct PostStocktake {
@@ -30,8 +32,12 @@ impl<'a> Handler<'a> for PostStocktake {
     fn apply(&self, state: &mut Inventory, _: &mut Step, cx: &Context<'_>) -> Decision {
         state.check_stocktake_version(self.id, self.if_version)?;
         state.change_stocktake(self.id, |state| {
-            let header = state.known_stocktake(self.id)?.header.clone();
+            let stocktake = state.known_stocktake(self.id)?;
+            let header = stocktake.header.clone();
             check_open(&header)?;
+            if let Some(at) = early_count_time(stocktake, state.rules()) {
+                state.stocktakes.put(self.id, StocktakeRecord::CountedAt(at));
+            }
             let (status, posted_by) = (StocktakeStatus::Posting, cx.by.actor.cloned());
             state.put_header(StocktakeView { status, uncounted: Some(self.uncounted), posted_by, ..header });
             Ok(true)

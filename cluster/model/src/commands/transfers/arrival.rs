@@ -7,7 +7,8 @@ use crate::commands::prelude::*;
 use crate::{BlockedGoods, TransferId, codec};
 
 impl Inventory {
-    /// Books the arrival of `qty` units, or of all in transit, and ends the transfer once none remain. More needs `allow_excess`.
+    /// Books the arrival of `qty` units, or of all in transit, and ends the transfer once none remain. More units first take back its
+    /// shortfall, and any beyond that need `allow_excess`.
     pub(crate) fn receive_transfer(
         &mut self,
         step: &mut Step,
@@ -27,35 +28,44 @@ impl Inventory {
         let reference = transfer.tagged.reference.clone().filter(|_| self.rules().receipts_have_references);
         let by = Attribution { reference: by.reference.or(reference.as_ref()), ..by };
         let qty = qty.map_or(remaining, Quantity::get);
-        if qty > remaining {
+        let found = qty.saturating_sub(remaining).min(self.findable_units(transfer));
+        // Like an excess, goods that nobody expects do not bring a removed row back.
+        if found > 0 && self.rows.get(to).removed {
+            return Err(Refusal::UnknownItem { rows: vec![self.row_key(to)], omitted: 0 });
+        }
+        if qty > remaining + found {
             if !allow_excess {
                 return Err(Refusal::OverReceipt { transfer: id, remaining });
             }
-            return self.receive_with_excess(step, by, ix, qty);
+            return self.receive_with_excess(step, by, ix, qty, found);
         }
         if transfer.is_delivery() {
             self.check_bookable(to, MovementKind::Received, signed(qty))?;
+            let first = step.records.len();
             self.book_transfer(step, by, id, to, MovementKind::Received, signed(qty));
+            self.tag_receipts(step, first, ix);
         } else {
             self.check_arrival(ix, to, qty)?;
+            self.take_back_shortfall(step, by, ix, found);
             self.block_arrival(step, by, ix, (to, qty));
             self.book_transfer(step, by, id, to, MovementKind::TransferIn, signed(qty));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
 
-    /// Books the arrival of `qty` units, which is more than is in transit. No store has sent the excess, so it is booked as `Received`: 12
-    /// arriving on a transfer of 10 is a `TransferIn` of 10 and a `Received` of 2.
+    /// Books the arrival of `qty` units, which is more than is in transit or `found`. No store has sent the excess, so it is booked as
+    /// `Received`: 12 arriving on a transfer of 10 is a `TransferIn` of 10 and a `Received` of 2.
     fn receive_with_excess(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: TransferSlot,
         qty: u64,
+        found: u64,
     ) -> Decision {
         debug_assert!(self.transfers.get(ix).returned == 0, "a cancelled transfer receives nothing");
         let transfer = self.transfers.get(ix);
-        let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit());
+        let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit() - found);
         let received = if transfer.is_delivery() { qty } else { excess };
         let row = self.rows.get(to);
         if row.removed {
@@ -65,6 +75,8 @@ impl Inventory {
         if !transfer.is_delivery() {
             self.check_arrival(ix, to, qty)?;
         }
+        self.take_back_shortfall(step, by, ix, found);
+        let first = step.records.len();
         for (kind, units) in [(MovementKind::TransferIn, qty - received), (MovementKind::Received, received)]
         {
             if units > 0 {
@@ -72,6 +84,7 @@ impl Inventory {
                 self.book_transfer(step, by, id, to, kind, signed(units));
             }
         }
+        self.tag_receipts(step, first, ix);
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
             (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);
             transfer.detail.get_or_insert_default().excess += excess;

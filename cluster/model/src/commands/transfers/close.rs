@@ -35,6 +35,7 @@ impl<'a> Handler<'a> for CloseTransfer<'a> {
         let transfer @ &Transfer { id, to, .. } = state.transfer_in_transit(ix)?;
         let rest = transfer.in_transit();
         self.conditions.check_open_qty(rest)?;
+        let mut lost_at = None;
         if transfer.is_delivery() {
             // A supplier's goods were never in stock, so no loss is booked.
             state.book_transfer(step, by, id, to, MovementKind::Expected, -signed(rest));
@@ -53,7 +54,11 @@ impl<'a> Handler<'a> for CloseTransfer<'a> {
                 step.change_last_movement(|movement| movement.set_fact(fact));
             }
             state.change_sums(item, |sums| sums.shortfall += rest);
+            lost_at = state.time_to_store(cx.timing);
         }
-        Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
+        Ok(state.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+            transfer.shortfall += rest;
+            transfer.tagged.lost_at = transfer.tagged.lost_at.max(lost_at);
+        }))
     }
 }

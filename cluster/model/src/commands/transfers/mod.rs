@@ -7,6 +7,8 @@ pub mod amend;
 pub mod arrival;
 pub mod cancel;
 pub mod close;
+mod costs;
+mod found;
 mod requests;
 pub mod reschedule;
 pub mod ship;

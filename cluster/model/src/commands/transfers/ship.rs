@@ -4,7 +4,7 @@
 
 use crate::commands::prelude::*;
 use crate::tables::Row;
-use crate::{BlockedGoods, Origin, TransferId};
+use crate::{BlockedGoods, CatalogRefusal, Cost, Origin, TransferId};
 
 /// The most blocked transfers that are indexed under one row and reference. It bounds the work of a receipt.
 const MAX_BLOCKED_PER_REFERENCE: usize = 64;
@@ -25,6 +25,8 @@ pub struct Ship<'a> {
     pub is_request: bool,
     /// The sender and the expected arrival, if the request announces them.
     pub notice: Option<(&'a Origin, Option<UtcMillis>)>,
+    /// The cost at which a supplier's goods were ordered.
+    pub cost: Option<&'a Cost>,
     pub reason: Option<&'a Reason>,
     pub reference: Option<&'a Reference>,
     pub sent_hash: SentHash,
@@ -75,6 +77,9 @@ impl<'a> Handler<'a> for Ship<'a> {
         state.check_store(self.to, Some(self.item))?;
         let by = cx.by.with_note(self.reason, self.reference);
         let ix = match self.from {
+            Some(_) if self.cost.is_some() => {
+                return Err(CatalogRefusal::CostBetweenStores(self.item.clone()).into());
+            }
             Some(from) if self.is_request => state.request_transfer(step, by, from, *self)?,
             Some(from) => state.send(step, by, from, *self, cx.timing)?,
             None => state.announce(step, by, *self)?,
@@ -85,6 +90,7 @@ impl<'a> Handler<'a> for Ship<'a> {
                 detail.expected_at = expected_at;
                 if let Origin::Supplier(name) = origin {
                     (detail.is_delivery, detail.supplier) = (true, name.clone());
+                    transfer.tagged.cost = self.cost.copied().map(Box::new);
                 }
             });
         }
@@ -124,6 +130,7 @@ impl Content for Ship<'_> {
             hash.digest()
         };
         let content = if self.is_request { content_hash(&(content, "request")) } else { content };
+        let content = self.cost.map_or(content, |cost| content_hash(&(content, cost)));
         self.from_block.map_or(content, |block| content_hash(&(content, block)))
     }
 }
@@ -179,6 +186,7 @@ impl Inventory {
     ) -> Result<TransferSlot, Refusal> {
         let (id, content, qty) = (shipment.id, self.content(&shipment), shipment.qty.get());
         let to = RowName { store: shipment.to, item: shipment.item };
+        shipment.cost.map_or(Ok(()), |cost| self.check_cost(&shipment.item.clone().into(), None, cost))?;
         let row = if self.shipment_creates_row(to) {
             self.row_or_create(step, by, to)
         } else {
@@ -240,7 +248,7 @@ impl Inventory {
         }
         let made_seq = if at_once { self.clock.last_seq } else { shipped_seq };
         let mut transfer = Transfer::shipped((id, content), (from, to), qty, made_seq);
-        transfer.tagged.shipped_at = self.shipping_time(timing);
+        transfer.tagged.shipped_at = self.time_to_store(timing);
         if let Some(goods) = blocked {
             transfer.detail.get_or_insert_default().blocked = Some(Box::new(goods));
         }

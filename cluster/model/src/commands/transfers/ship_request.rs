@@ -65,7 +65,7 @@ impl<'a> Handler<'a> for ShipRequest {
         let seq = state.clock.last_seq.0;
         state.announce_incoming_item(step, ix);
         let last_seq = state.clock.last_seq.0;
-        let shipped_at = state.shipping_time(timing);
+        let shipped_at = state.time_to_store(timing);
         state.change_transfer(ix, |transfer| {
             (transfer.qty, transfer.status, transfer.ended_at) = (qty, TransferStatus::Shipped, None);
             (transfer.made_seq, transfer.last_seq) = (seq, last_seq);

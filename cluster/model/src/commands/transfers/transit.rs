@@ -7,8 +7,8 @@ use crate::{ShortLine, TransferId};
 const CLOCK_SKEW_MS: u64 = 5 * 60_000;
 
 impl Inventory {
-    /// Returns the shipping time to store on a transfer: a fact's stated time, capped at the present, or else the present.
-    pub(super) fn shipping_time(&self, timing: Timing) -> Option<UtcMillis> {
+    /// Returns the time of a shipment or a loss to store on a transfer: a fact's stated time, capped at the present, or else the present.
+    pub(super) fn time_to_store(&self, timing: Timing) -> Option<UtcMillis> {
         let (now, _) = self.clock.utc();
         self.rules().shipments_dated.then_some(match timing {
             Timing::Fact { occurred_at } => occurred_at.min(now),

@@ -137,7 +137,7 @@ impl Done {
             Self::Removed(row) => (Outcome::Removed(row.view(command, state)?), row.seq()),
             Self::Hold { hold, seq } => (Outcome::Hold(state.hold(hold.hold())?), seq.seq()),
             Self::Transfer { transfer, seq } => {
-                (Outcome::Transfer(state.transfer(transfer.transfer())?), seq.seq())
+                (Outcome::Transfer(state.transfer(transfer.transfer())?.without_cost()), seq.seq())
             }
             Self::Order { order, seq } => (Outcome::Order(state.order(order.order())?), seq.seq()),
             Self::Subscribed { subscription } => (Outcome::Subscribed(subscription.subscription()), Seq(0)),

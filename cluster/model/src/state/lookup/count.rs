@@ -213,6 +213,30 @@ impl CountQuery {
         Ok(None)
     }
 
+    /// The row's opening stock, if the ledger shows that the row was created after the stated time. A rename does not count as that.
+    pub(in crate::state) fn later_opening<E>(
+        &self,
+        read: &mut impl FnMut(Seq) -> Result<Record, E>,
+    ) -> Result<Option<i64>, E> {
+        let Some((row, time)) = self.row.zip(self.stated) else { return Ok(None) };
+        let mut next = row.last_seq;
+        for _ in 0..MAX_LOOKUP_MOVEMENTS {
+            if next < self.ledger_start {
+                break;
+            }
+            let Record::Movement(movement) = read(next)? else { break };
+            if movement.at_utc <= time {
+                break;
+            }
+            let before_rename = movement.tagged().and_then(|tags| tags.continues);
+            if movement.kind == MovementKind::Created && before_rename.is_none() {
+                return Ok(Some(movement.qty));
+            }
+            next = before_rename.unwrap_or(movement.prev_seq);
+        }
+        Ok(None)
+    }
+
     /// Whether the row is certainly unchanged since the stated time. `settled` is a ledger record that was committed by that time.
     pub(super) fn is_unchanged_since_count(&self, settled: Seq) -> bool {
         self.row.is_some_and(|row| row.last_seq <= settled && row.times.newest_stated <= self.stated)

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::tables::RowSlot;
 use crate::{
-    Actor, ArchiveId, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason, Reference,
-    Seq, StoreId, TransferId, UtcMillis, notice_id,
+    Actor, ArchiveId, Cost, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason,
+    Reference, Seq, StoreId, TransferId, UtcMillis, notice_id,
 };
 
 /// The longest chain of voids in which each voids the previous one. The limit bounds the work of a void, and ends a cycle.
@@ -24,13 +24,43 @@ pub struct Report {
     pub reason: Option<Reason>,
     pub reference: Option<Reference>,
     pub reporter: Sender,
-    /// Whether `store` is only where the units of a return had left, because the shop did not say where they came back.
-    pub is_store_assumed: bool,
+    pub particulars: Particulars,
+}
+
+/// What only one kind of report has. Release 0.6 stored a boolean here, whose two encodings are those of the first two variants.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Particulars {
+    None,
+    /// The report's store is only where the units of a return had left, because the shop did not say where they came back.
+    StoreAssumed,
+    /// The invoice cost that a receipt states.
+    Cost(Cost),
+    /// The invoice cost of another report of the same goods, for a receipt that states none.
+    PairedCost(Cost),
+}
+
+impl Particulars {
+    pub fn of_cost(cost: Option<&Cost>) -> Self {
+        cost.map_or(Self::None, |cost| Self::Cost(*cost))
+    }
+
+    pub const fn stated_cost(self) -> Option<Cost> {
+        if let Self::Cost(cost) = self { Some(cost) } else { None }
+    }
+
+    pub const fn paired_cost(self) -> Option<Cost> {
+        if let Self::PairedCost(cost) = self { Some(cost) } else { None }
+    }
+
+    /// The cost at which the receipt is booked.
+    pub const fn cost(&self) -> Option<&Cost> {
+        if let Self::Cost(cost) | Self::PairedCost(cost) = self { Some(cost) } else { None }
+    }
 }
 
 impl Report {
     pub fn stated_store(&self) -> Option<&StoreId> {
-        (!self.is_store_assumed).then_some(&self.store)
+        (self.particulars != Particulars::StoreAssumed).then_some(&self.store)
     }
 
     /// Whether a till sent the report.
@@ -189,5 +219,16 @@ impl TrackedEvent {
     /// The unreversed movements that no order, transfer or block accounts for.
     pub fn uncovered(&self) -> impl Iterator<Item = &Original> {
         self.standing().filter(|original| original.document.is_none())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Particulars;
+    use crate::codec::encode;
+
+    #[test]
+    fn particulars_without_a_cost_are_stored_as_the_released_boolean() {
+        assert_eq!(encode(&[Particulars::None, Particulars::StoreAssumed]), encode(&[false, true]));
     }
 }

@@ -47,6 +47,9 @@ pub(super) enum HashedKey<'a> {
     LaunchBasket(u64),
     EndedLaunches,
     LooseSets(HoldId),
+    Books,
+    PeriodTotals(u32, &'a StoreId),
+    AverageCosts(u32, u32),
 }
 
 impl HashedKey<'_> {

@@ -78,10 +78,12 @@ pub enum Class {
     Surpluses,
     /// The units that count against launches. They end with their launch, and have no window.
     Launches,
+    /// The time zone and the closed periods, which are kept for good.
+    Books,
 }
 
 impl Class {
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::Pending,
         Self::Unannounced,
         Self::Settled,
@@ -100,6 +102,7 @@ impl Class {
         Self::Arrivals,
         Self::Surpluses,
         Self::Launches,
+        Self::Books,
     ];
 
     /// How long records of this class are kept: the event window, which is capped for `Arrivals`.
@@ -127,6 +130,7 @@ impl Class {
             Self::Arrivals => "receipts that are checked for a second booking",
             Self::Surpluses => "surpluses that may be unreceived deliveries",
             Self::Launches => "units that count against launches",
+            Self::Books => "closed periods",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -169,7 +173,7 @@ impl Class {
                 100_000
             }
             Self::RunChanges => crate::MAX_RUN_CHANGES,
-            Self::Launches => u64::MAX,
+            Self::Launches | Self::Books => u64::MAX,
         }
     }
 }
@@ -231,6 +235,9 @@ impl Recent {
             StoredValue::Run(..) | StoredValue::RunChanges(_) => (Class::Runs, 1),
             StoredValue::LaunchBasket(basket) => (Class::Launches, basket.units.len()),
             StoredValue::EndedLaunches(_) => (Class::Launches, 1),
+            StoredValue::Books(books) => (Class::Books, books.periods.len()),
+            StoredValue::Totals(totals) => (Class::Books, 2 * totals.amounts.len()),
+            StoredValue::Averages(averages) => (Class::Books, averages.len()),
             StoredValue::RunChange(encoded) => {
                 (Class::RunChanges, 1 + encoded.as_bytes().len() / RUN_CHANGE_BYTES)
             }

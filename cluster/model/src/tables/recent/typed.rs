@@ -15,6 +15,7 @@ use crate::tables::catalog::Components;
 use crate::tables::reports::Review;
 use crate::tables::undo::UndoLog;
 use crate::tables::{RowSlot, TrackedEvent, Undo};
+use crate::types::stores::period::AverageCost;
 use crate::{
     ArchiveId, ClusterTime, CountTime, HoldId, ItemId, LetterBody, MergeBalances, OrderId, Quantity,
     Reference, RunId, Seq, StoreId, TransferId, UtcMillis,
@@ -114,6 +115,15 @@ tables! {
     shared_references(TransferId) -> (RowSlot, Reference) = Reference,
         |transfer| HashedKey::SharedReference(transfer).hash();
 
+    // Periods.
+    /// The chain's time zone and periods.
+    books(()) -> crate::Books = Books, |()| HashedKey::Books.hash();
+    /// By a period's position, a store's totals.
+    period_totals<'k>((u32, &'k StoreId)) -> crate::StoreTotals = Totals,
+        |(period, store)| HashedKey::PeriodTotals(period, store).hash();
+    /// By a period's position, a numbered part of its average costs.
+    average_costs((u32, u32)) -> Vec<AverageCost> = Averages, |(period, part)| HashedKey::AverageCosts(period, part).hash();
+
     // Runs.
 
     /// The first and the last movement of a run.
@@ -151,6 +161,9 @@ pub(super) enum StoredValue {
     /// A value that does not name its store itself.
     Owned(Owner, Box<Self>),
     LooseSets(Vec<(ItemId, u64)>),
+    Books(Box<crate::Books>),
+    Totals(Box<crate::StoreTotals>),
+    Averages(Vec<AverageCost>),
 }
 
 impl StoredValue {

@@ -46,6 +46,12 @@ tagged! {
         21 => pub sellable: Option<i64>,
         /// Who reported the goods, if the report said so.
         22 => pub reporter: Option<Reporter>,
+        /// The invoice cost of a receipt.
+        23 => pub cost: Option<crate::Cost>,
+        /// Whether a receipt is the excess of a transfer between stores, which nobody has bought.
+        24 => pub is_excess: bool,
+        /// The units in transit from another store that a merge has moved to this row.
+        25 => pub merged_in_transit: u64,
     }
 }
 

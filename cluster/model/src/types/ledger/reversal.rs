@@ -131,6 +131,7 @@ impl Original {
             corrects_books: movement.tagged().is_some_and(|tagged| tagged.corrects_books),
             is_sale_on_books: movement.is_sale_on_books(),
             count: movement.tagged().and_then(|tagged| tagged.count),
+            cost: movement.tagged().and_then(|tagged| tagged.cost).map(Box::new),
             ..self.tagged
         };
         Self { tagged, ..self }
@@ -227,6 +228,7 @@ tagged! {
         /// Whether the movement is one half of a merge.
         8 => pub is_merge: bool,
         9 => pub corrects_books: bool,
+        10 => pub cost: Option<Box<crate::Cost>>,
         20 => pub actor: Option<Actor>,
     }
 }

@@ -186,5 +186,17 @@ tagged! {
         5 => pub requested: Option<u64>,
         /// When the goods left their store, from model version 11 on.
         6 => pub shipped_at: Option<UtcMillis>,
+        /// The cost at which a supplier's goods were ordered. A command's reply does not have it.
+        7 => pub cost: Option<Box<crate::Cost>>,
+        /// When the latest shortfall of a transfer between stores occurred, from model version 11 on. A view does not have it.
+        8 => pub(crate) lost_at: Option<UtcMillis>,
+    }
+}
+
+impl crate::TransferView {
+    /// The view for a command's reply, which roles that may not see costs get too.
+    pub(crate) fn without_cost(mut self) -> Self {
+        self.detail.tagged.cost = None;
+        self
     }
 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::costs::DatedCost;
 use crate::codec::tagged::tagged;
+use crate::version::Rules;
 use crate::{
-    Actor, Amount, Code, ItemId, ItemName, Launch, Metadata, Quantity, Reason, Reference, Unit, UtcMillis,
-    codec,
+    Actor, Amount, Code, Cost, ItemId, ItemName, Launch, Metadata, Quantity, Reason, Reference, Seq, Unit,
+    UtcMillis, codec,
 };
 
 /// The most items that the catalog can have had. A deleted item counts until it is put back.
@@ -53,7 +53,7 @@ tagged! {
         5 => pub supplier: Option<Reference>,
         /// Pairs such as size and colour.
         6 => pub attributes: Option<Metadata>,
-        /// The current cost of a piece, or of one whole unit such as a kilogram.
+        /// The current cost of a piece, or of one whole unit such as a kilogram, rounded to a minor unit.
         7 => pub cost: Option<Amount>,
         /// Set while the item must not be sold anywhere.
         8 => pub stop_sale: Option<Box<StopSale>>,
@@ -62,8 +62,31 @@ tagged! {
         /// The time from which `cost` applies. It is 0 for a cost from before model version 10.
         10 => pub cost_since: UtcMillis,
         /// The costs before that time, oldest first, if there are any.
-        11 => pub(super) earlier_costs: Option<Arc<[DatedCost]>>,
+        11 => pub(super) earlier_costs: Option<Arc<[RoundedCost]>>,
+        /// Those of all costs that are stated for more than one, by their times. The fields above have them rounded.
+        12 => pub(super) exact_costs: Option<Arc<[(UtcMillis, Cost)]>>,
+        /// Set once the item's quantities have been converted from whole numbers to a unit with decimals.
+        13 => pub conversion: Option<UnitConversion>,
+        /// When the item became an alias, from model version 11 on.
+        14 => pub merged_at: Option<UtcMillis>,
     }
+}
+
+/// A time, and the cost of one from then on.
+type RoundedCost = (UtcMillis, Option<Amount>);
+
+/// The reason of the count that restates a row in its item's new unit. Readers of the past take it for no change.
+pub const UNIT_CONVERSION: &str = "unit conversion";
+
+/// An item's change from whole numbers to a unit with decimals, as from 9 to 9.000 kg.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnitConversion {
+    /// The last ledger record whose quantities are in whole numbers.
+    pub after: Seq,
+    /// When the unit changed.
+    pub at: UtcMillis,
+    /// The number by which the earlier quantities are multiplied.
+    pub factor: u64,
 }
 
 tagged! {
@@ -87,12 +110,20 @@ tagged! {
         2 => pub supplier: Option<Option<Reference>>,
         /// The new attributes, which replace all of the old ones.
         3 => pub attributes: Option<Option<Metadata>>,
-        /// The new cost.
+        /// The amount of the new cost.
         4 => pub cost: Option<Option<Amount>>,
-        /// The time from which the new cost applies, in place of any later ones. Without it, or if it is in the future, that is now.
+        /// The time from which the new cost applies. Without it, or if it is in the future, that is now.
         5 => pub cost_from: Option<UtcMillis>,
         /// All costs, oldest first, in place of the item's history. An undo restores them with it.
-        6 => pub costs: Option<Vec<DatedCost>>,
+        6 => pub costs: Option<Vec<RoundedCost>>,
+        /// The quantity that the amount of `cost` buys, unless it is 1.
+        7 => pub(super) cost_per: Option<Quantity>,
+        /// The same for each of `costs`, or nothing if all are 1.
+        8 => pub(super) costs_per: Vec<Option<Quantity>>,
+        /// Whether a dated cost takes the place of all later ones, as it always does below model version 11.
+        9 => pub replaces_later_costs: bool,
+        /// Whether counts with the reason [`UNIT_CONVERSION`] follow, which restate the item's rows in its new unit.
+        10 => pub converts_quantities: bool,
     }
 }
 
@@ -109,18 +140,24 @@ impl TaggedItem {
         launch: None,
         cost_since: UtcMillis(0),
         earlier_costs: None,
+        exact_costs: None,
+        conversion: None,
+        merged_at: None,
     };
 
-    /// Applies the fields that a put states, and keeps the others. `now` is the time of the put, or `None` if costs have no history.
-    pub(crate) fn with_details(mut self, details: ItemDetails, now: Option<UtcMillis>) -> Self {
-        if let Some(costs) = details.costs {
+    /// Applies the fields that a put states, and keeps the others. `now` is the time of the put.
+    pub(crate) fn with_details(mut self, details: ItemDetails, rules: Rules, now: UtcMillis) -> Self {
+        if let Some(costs) = details.stated_costs() {
             self.set_costs(costs);
         }
-        match (details.cost, now, details.cost_from) {
-            (None, ..) => {}
-            (Some(cost), None, _) => self.cost = cost,
-            (Some(cost), Some(now), None) => self.change_cost(now, cost),
-            (Some(cost), Some(now), Some(from)) => self.set_cost_from(from.min(now), cost),
+        match (details.stated_cost(), details.cost_from) {
+            (None, _) => {}
+            (Some(cost), _) if !rules.dated_costs => self.cost = cost.map(Cost::rounded),
+            (Some(cost), None) => self.change_cost(now, cost),
+            (Some(cost), Some(from)) if rules.past_values_kept && !details.replaces_later_costs => {
+                self.insert_cost(from.min(now), cost);
+            }
+            (Some(cost), Some(from)) => self.set_cost_from(from.min(now), cost),
         }
         Self {
             category: details.category.unwrap_or(self.category),
@@ -147,6 +184,13 @@ impl TaggedItem {
     }
 }
 
+impl ItemDetails {
+    /// Whether model version 10 would misread the details.
+    pub(crate) const fn needs_version_11(&self) -> bool {
+        self.cost_per.is_some() || !self.costs_per.is_empty() || self.converts_quantities
+    }
+}
+
 impl CatalogItem {
     /// An entry without a name, codes or components.
     #[must_use]
@@ -170,8 +214,8 @@ impl CatalogItem {
 
     /// Hashes the entry with `tagged` as its tagged fields.
     fn hash_with(&self, mut tagged: TaggedItem) -> u64 {
-        // A put cannot change a launch, and a client that computes the version cannot read all of it.
-        tagged.launch = None;
+        // A put cannot state these, and a client that computes the version cannot read all of them.
+        (tagged.launch, tagged.conversion, tagged.merged_at) = (None, None, None);
         codec::version_of(&(self, tagged))
     }
 }
@@ -236,4 +280,10 @@ pub enum CatalogRefusal {
     Merge(crate::MergeRefusal),
     /// A patch would create the first item, whose id is a code of the second.
     IdIsCode(ItemId, ItemId),
+    /// An invoice cost is not in this currency, which is that of the item's cost.
+    OtherCurrency(ItemId, crate::Currency),
+    /// The request contradicts the closed periods.
+    Period(crate::PeriodRefusal),
+    /// A transfer of the item between stores, or its receipt, states an invoice cost.
+    CostBetweenStores(ItemId),
 }

@@ -113,7 +113,7 @@ pub enum RowHistory {
     SeenByCount(i64),
     /// The movements were not read, because the row already had a later count.
     Skipped,
-    /// The row was created after the ledger sequence number at which the stock count says it was taken.
+    /// The row was created after the sequence number that the count states, or after the counting of a stocktake that has no tally for it.
     CreatedLater,
     /// The look-up needed movements that are trimmed or beyond [`crate::MAX_LOOKUP_MOVEMENTS`].
     OutOfReach {

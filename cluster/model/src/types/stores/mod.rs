@@ -3,7 +3,7 @@
 pub mod agent_report;
 pub mod agreement;
 pub mod catalog;
-mod costs;
+pub mod costs;
 pub mod fact;
 pub mod heartbeat;
 pub mod item_patch;
@@ -11,6 +11,7 @@ pub mod launch;
 mod legacy_letter;
 pub mod letter;
 pub mod merge;
+pub mod period;
 pub mod record;
 pub mod reporter;
 pub mod stocktake;

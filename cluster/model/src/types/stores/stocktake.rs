@@ -149,7 +149,7 @@ impl StocktakeScope {
 pub enum Uncounted {
     /// Their balances stay.
     Keep,
-    /// They were empty when the stocktake was opened, except for what has left them since.
+    /// They were empty at the opening or at the first tally, whichever is earlier, except for what has left them since.
     Zero,
 }
 
@@ -329,7 +329,7 @@ pub struct StocktakeLine {
     pub tallies: Vec<Tally>,
     /// Their sum, if there are any.
     pub counted: Option<u64>,
-    /// When its count occurs, if it has tallies.
+    /// When its count occurs. `None` for an uncounted row that is counted at the opening.
     pub counted_at: Option<UtcMillis>,
     /// The units on hand now.
     pub on_hand: i64,

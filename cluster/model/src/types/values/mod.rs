@@ -4,6 +4,7 @@ pub mod api_key;
 pub mod barcode;
 pub mod caps;
 pub mod config;
+pub mod cost;
 pub mod id_rules;
 pub mod ids;
 pub mod key_secret;

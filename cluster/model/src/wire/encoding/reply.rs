@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
-    Backorder, HoldDetail, LaunchRefusal, OrderDetail, OrderProgress, Outcome, RefundKey, Refusal, Reply,
-    RowDetail, RowKey, SignalBasis, Strategy, TaggedItem, TaggedOrder, TaggedTransfer, TransferDetail,
-    TransferStatus, UtcMillis, codec,
+    Backorder, CatalogRefusal, HoldDetail, LaunchRefusal, OrderDetail, OrderProgress, Outcome, PeriodRefusal,
+    RefundKey, Refusal, Reply, RowDetail, RowKey, SignalBasis, Strategy, TaggedItem, TaggedOrder,
+    TaggedTransfer, TransferDetail, TransferStatus, UtcMillis, codec,
 };
 
 /// The fields of an outcome that its frozen encoding omits.
@@ -180,8 +180,10 @@ impl OutcomeDetail {
 const LOOK_ALIKE_STORE: u32 = u32::MAX;
 /// [`Refusal::BeforeShipment`] travels as a transfer's conflict, with this bit and the time in place of the received units.
 const BEFORE_SHIPMENT: u64 = 1 << 63;
+/// A cost in a closed period travels as a conflict of versions, with this bit and the period's last day in place of the version.
+const CLOSED_PERIOD: u64 = 1 << 63;
 
-/// Rewrites the two refusals that released clients cannot decode as older ones with a marker value. Copies `replies` only if needed.
+/// Rewrites the refusals that released clients cannot decode as older ones with a marker value. Copies `replies` only if needed.
 fn in_frozen_form(replies: &[Reply]) -> Cow<'_, [Reply]> {
     let mut frozen = Cow::Borrowed(replies);
     for (position, reply) in replies.iter().enumerate() {
@@ -193,6 +195,12 @@ fn in_frozen_form(replies: &[Reply]) -> Cow<'_, [Reply]> {
         } else if let Err(Refusal::BeforeShipment { transfer, shipped_at }) = reply.result {
             let (state, received) = (TransferStatus::Shipped, BEFORE_SHIPMENT | shipped_at.0.cast_unsigned());
             frozen.to_mut()[position].result = Err(Refusal::TransferConflict { transfer, state, received });
+        } else if let Err(Refusal::Catalog(CatalogRefusal::Period(PeriodRefusal::CostInClosedPeriod(
+            day @ 0..,
+        )))) = reply.result
+        {
+            let current_version = CLOSED_PERIOD | day.cast_unsigned();
+            frozen.to_mut()[position].result = Err(Refusal::VersionConflict { current_version });
         }
     }
     frozen
@@ -210,6 +218,8 @@ fn leave_frozen_form(reply: &mut Reply) {
     {
         let shipped_at = UtcMillis((marked - BEFORE_SHIPMENT).cast_signed());
         reply.result = Err(Refusal::BeforeShipment { transfer, shipped_at });
+    } else if let Err(Refusal::VersionConflict { current_version: marked @ CLOSED_PERIOD.. }) = reply.result {
+        reply.result = Err(PeriodRefusal::CostInClosedPeriod((marked - CLOSED_PERIOD).cast_signed()).into());
     }
 }
 

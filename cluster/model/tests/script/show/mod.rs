@@ -12,7 +12,7 @@ use holdfast_model::{
     OrderStatus, OrderView, Outcome, Payment, PaymentState, Record, Reply, RowKey, RowView, Seq, Setting,
     Stats, SubscriptionId, SubscriptionView, TransferId, TransferStatus, TransferView,
 };
-pub use tagged::links;
+pub use tagged::{arrivals, links};
 
 /// Formats a value for the expected output of a golden script.
 pub trait Show {

@@ -1,6 +1,6 @@
 //! Formats the tagged fields of orders and movements.
 
-use holdfast_model::{Movement, TaggedMovement, TaggedOrder};
+use holdfast_model::{Movement, MovementKind, Record, RowKey, TaggedMovement, TaggedOrder};
 
 use super::{Show, if_some, joined, show_kind};
 
@@ -79,4 +79,25 @@ pub fn links(movement: &Movement) -> String {
     let fields =
         [tagged.map_or_default(Show::show), if_some("code", later_code.map(|code| format!("{code:?}")))];
     joined([head, joined(fields, ", ")], ": ")
+}
+
+/// Lists a row's receipts and shortfalls that have not been reversed, with their times and invoice costs.
+pub fn arrivals(ledger: &[Record], row: &RowKey) -> String {
+    use MovementKind::{Received, Shortfall, TransferIn};
+    let movements = || ledger.iter().filter_map(Record::movement);
+    let arrivals = movements()
+        .filter(|it| it.store == row.store && it.item == row.item)
+        .filter(|it| matches!(it.kind, Received | TransferIn | Shortfall))
+        .filter(|it| movements().filter_map(Movement::reversal).all(|reversal| reversal.of != it.seq));
+    let lines = arrivals.map(|it| {
+        let tagged = it.tagged().cloned().unwrap_or_default();
+        let parts = [
+            format!("{} {}", show_kind(it.kind), it.qty),
+            if_some("occurred", it.fact().and_then(|fact| fact.occurred_at).map(|time| time.0)),
+            if_some("cost", tagged.cost.map(|cost| format!("{}/{}", cost.amount().show(), cost.per()))),
+            if tagged.is_excess { "excess".to_owned() } else { String::new() },
+        ];
+        joined(parts, " ")
+    });
+    joined(lines, "\n")
 }

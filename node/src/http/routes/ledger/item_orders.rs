@@ -14,7 +14,6 @@ use holdfast_model::{
     OrderQuery, OrderSelection, Refusal, RowKey, Seq, UtcMillis,
 };
 use holdfast_replica::Replica;
-use holdfast_report::Lookup;
 
 use super::row_chain::RowChains;
 use super::stock_reports::PATIENCE;
@@ -22,6 +21,7 @@ use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::paging::{SCAN_TURNS, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
+use crate::report::LedgerSource;
 
 /// The most sales of tills that one page examines. Each needs a look-up, because its movement names no order.
 const TILL_SALES_PER_PAGE: usize = 10_000;
@@ -146,7 +146,11 @@ fn read_sales(
     let began = Instant::now();
     let chains = RowChains::new(replica, began + timeout);
     let mut page = ItemOrderPage::new(Vec::new(), None);
-    page.ledger_starts_at = chains.trimmed_until().filter(|&at| since < Some(at)).map(rfc3339);
+    page.ledger_starts_at = replica
+        .trimmed_until()
+        .map_err(|error| crate::errors::of_ledger_error(&error))?
+        .filter(|&at| since < Some(at))
+        .map(rfc3339);
     let mut heads =
         replica.read(|inventory| Vec::from_iter(items.iter().flat_map(|item| inventory.item_heads(item))));
     if let Some(seq) = after.map(Seq) {

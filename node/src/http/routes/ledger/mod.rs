@@ -4,11 +4,11 @@ mod agreements;
 mod count_list;
 mod item_orders;
 mod movements;
+mod periods;
 mod report;
 mod row_chain;
 mod run_changes;
 mod stock_reports;
-mod store_flow;
 
 use holdfast_http::Routes;
 
@@ -21,6 +21,7 @@ pub fn routes() -> Routes<App> {
         .merge(agreements::routes())
         .merge(run_changes::routes())
         .merge(count_list::routes())
+        .merge(periods::routes())
         .merge(report::routes())
         .merge(stock_reports::routes())
 }

@@ -108,7 +108,7 @@ async fn movements(State(app): State<App>, principal: crate::auth::Principal, ur
     let order = if before.is_some() { ScanOrder::NewestFirst } else { ScanOrder::OldestFirst };
     let seqs = after.next().0..last.next().0.min(before.unwrap_or(u64::MAX));
     let page = scan(&app, filter, order, seqs, limit).await?;
-    respond(&app, page).await
+    respond(&app, page, principal.sees_costs()).await
 }
 
 async fn order_history(
@@ -132,7 +132,7 @@ async fn order_history(
         page.found =
             page.found.into_iter().filter_map(|record| in_history(record, scope, is_shared)).collect();
     }
-    respond(&app, page).await
+    respond(&app, page, principal.sees_costs()).await
 }
 
 async fn scan(
@@ -154,11 +154,11 @@ async fn scan(
     Ok(page)
 }
 
-async fn respond(app: &App, page: PageScan) -> HandlerResult {
+async fn respond(app: &App, page: PageScan, shows_costs: bool) -> HandlerResult {
     let (next, found) = (page.next(), page.found);
     let lines = found.iter().map(lines_of).sum();
     let version_10_after = app.feed().version_10_after();
-    page_response(app, lines, move || MovementPage::of(&found, next, version_10_after)).await
+    page_response(app, lines, move || MovementPage::of(&found, next, version_10_after, shows_costs)).await
 }
 
 #[derive(Default)]
@@ -301,7 +301,13 @@ pub fn reference_of(record: &holdfast_model::Record) -> Option<&Reference> {
     }
 }
 
-async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> HandlerResult {
+async fn history(
+    State(app): State<App>,
+    principal: crate::auth::Principal,
+    path: Path<(String, String)>,
+    uri: Uri,
+) -> HandlerResult {
+    let shows_costs = principal.sees_costs();
     let (store, item) = names(&path)?;
     let params = parse_query(&uri, &["before", "limit"])?;
     let (before, limit) = (params.number("before")?, params.limit()?);
@@ -327,7 +333,10 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
     let next = found.last().filter(|movement| movement.prev_seq > Seq(0)).map(|movement| movement.seq.0);
     let records = Vec::from_iter(found.into_iter().map(holdfast_model::Record::Movement));
     let version_10_after = app.feed().version_10_after();
-    page_response(&app, records.len(), move || MovementPage::of(&records, next, version_10_after)).await
+    page_response(&app, records.len(), move || {
+        MovementPage::of(&records, next, version_10_after, shows_costs)
+    })
+    .await
 }
 
 /// Reads the ledger on a blocking thread.

@@ -8,6 +8,7 @@ use axum::http::Uri;
 use holdfast_api::routes::ReportRoute;
 
 use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
@@ -31,7 +32,12 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
     let store = params.id::<StoreId>("storeId")?;
     let stores = principal.listed_stores(store.as_ref())?.map(<[StoreId]>::to_vec);
     await_consistency(&app, &params).await?;
-    let Period { zone, zone_name, from, to } = Period::of(&app, &params)?;
+    let Period { zone, zone_name, from, to } =
+        Period::of(&app, &params, |_, today| Day(today.0 - MAX_AGE_DAYS))?;
+    let oldest = Day(zone.day_of(app.replica().now()).0 - MAX_AGE_DAYS);
+    if from < oldest {
+        return Err(malformed(format!("a report reaches back {MAX_AGE_DAYS} days, to {oldest}")).into());
+    }
     let (last, began) = (app.replica().applied_seq(), Instant::now());
     let turn = tokio::time::timeout(app.request_timeout(), app.report_turn().lock_owned()).await;
     let turn = turn.map_err(|_| busy())?;
@@ -69,35 +75,38 @@ pub(super) fn of_summary_error(error: &SummaryError) -> Problem {
 /// The days that a report's parameters name.
 pub(super) struct Period {
     pub zone: Zone,
-    /// `None` if the request names no zone.
+    /// `None` if neither the request nor the chain has a zone.
     pub zone_name: Option<String>,
     pub from: Day,
     pub to: Day,
 }
 
-impl Period {
-    pub fn of(app: &App, params: &holdfast_http::query::Params) -> Result<Self, Problem> {
-        let zone = params.text("timeZone").map_or(Ok(Zone::UTC), str::parse).map_err(malformed)?;
-        let today = zone.day_of(app.replica().now());
-        let (from, to) = range(params.text("from"), params.text("to"), today).map_err(malformed)?;
-        Ok(Self { zone_name: params.text("timeZone").map(|_| zone.name().to_owned()), zone, from, to })
-    }
+/// The zone that a request names, or else the chain's, if it has one.
+pub(super) fn zone_of(app: &App, params: &Params) -> Result<Option<Zone>, Problem> {
+    let own = || app.replica().read(|it| it.books().time_zone.as_ref().map(ToString::to_string));
+    let name = params.text("timeZone").map(str::to_owned).or_else(own);
+    name.map(|name| name.parse()).transpose().map_err(malformed)
 }
 
-fn range(from: Option<&str>, to: Option<&str>, today: Day) -> Result<(Day, Day), String> {
-    let parse = |name: &str, text: &str| {
-        Day::parse(text).ok_or_else(|| format!("{name} must be a date such as 2026-11-24, got {text:?}"))
-    };
-    let oldest = Day(today.0 - MAX_AGE_DAYS);
-    let to = to.map_or(Ok(today), |text| parse("to", text))?.min(today);
-    let from = from.map_or(Ok(Day(to.0 - DEFAULT_DAYS + 1).max(oldest)), |text| parse("from", text))?;
-    if from.min(to) < oldest {
-        Err(format!("a report reaches back {MAX_AGE_DAYS} days, to {oldest}"))
-    } else if from > today {
-        Err(format!("from is {from}, which is in the future; today is {today}"))
-    } else if from > to {
-        Err(format!("from is {from}, which is after the last day, {to}"))
-    } else {
-        Ok((from, to))
+impl Period {
+    /// Without `from`, the period begins no earlier than the day that `earliest` returns for today.
+    pub fn of(app: &App, params: &Params, earliest: impl FnOnce(&Zone, Day) -> Day) -> Result<Self, Problem> {
+        let zone = zone_of(app, params)?;
+        let (zone_name, zone) = (zone.as_ref().map(|zone| zone.name().to_owned()), zone.unwrap_or(Zone::UTC));
+        let today = zone.day_of(app.replica().now());
+        let day = |name: &str| {
+            let invalid = |text| malformed(format!("{name} must be a date such as 2026-11-24, got {text:?}"));
+            params.text(name).map(|text| Day::parse(text).ok_or_else(|| invalid(text))).transpose()
+        };
+        let to = day("to")?.map_or(today, |to| to.min(today));
+        let from =
+            day("from")?.unwrap_or_else(|| Day(to.0 - DEFAULT_DAYS + 1).max(earliest(&zone, today)).min(to));
+        if from > today {
+            Err(malformed(format!("from is {from}, which is in the future; today is {today}")))
+        } else if from > to {
+            Err(malformed(format!("from is {from}, which is after the last day, {to}")))
+        } else {
+            Ok(Self { zone, zone_name, from, to })
+        }
     }
 }

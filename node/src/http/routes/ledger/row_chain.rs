@@ -4,9 +4,8 @@ use std::cell::RefCell;
 use std::time::Instant;
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Movement, Seq, UtcMillis};
+use holdfast_model::{Movement, Seq};
 use holdfast_replica::Replica;
-use holdfast_report::Lookup;
 
 use crate::errors::of_ledger_error;
 
@@ -36,11 +35,8 @@ impl<'a> RowChains<'a> {
         read.flatten()
     }
 
-    /// The time of the oldest record, if the ledger has been trimmed.
-    pub fn trimmed_until(&self) -> Option<UtcMillis> {
-        let start = Some(self.replica.ledger_start()).filter(|&start| start > Seq(1))?;
-        let oldest = self.replica.movements(Seq(start.0 - 1), 1).unwrap_or_default();
-        Some(oldest.first().map_or_else(|| self.replica.utc_now(), holdfast_model::Record::at_utc))
+    pub fn movement(&self, seq: Seq) -> Option<Movement> {
+        self.read(seq, 1).pop()
     }
 
     pub fn check(&self) -> Result<(), Problem> {
@@ -58,15 +54,5 @@ impl<'a> RowChains<'a> {
             self.failure.replace(Some(problem));
             Vec::new()
         })
-    }
-}
-
-impl Lookup for RowChains<'_> {
-    fn movement(&self, seq: Seq) -> Option<Movement> {
-        self.read(seq, 1).pop()
-    }
-
-    fn backorder_limit(&self, movement: &Movement) -> u64 {
-        crate::report::LedgerSource::backorder_limit(self.replica, movement)
     }
 }

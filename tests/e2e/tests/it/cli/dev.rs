@@ -424,6 +424,21 @@ impl Drop for Paused {
     }
 }
 
+#[test]
+fn up_gives_a_new_chain_this_machines_time_zone_and_changes_it_only_on_request() {
+    let install = Install::new(&PROGRAMS);
+    for (machine, option, expected) in [
+        ("Europe/Madrid", "", "Europe/Madrid"),
+        ("Asia/Tokyo", "", "Europe/Madrid"),
+        ("Asia/Tokyo", " --time-zone America/Mexico_City", "America/Mexico_City"),
+    ] {
+        let up = format!("up --insecure --nodes-only --nodes 1 --base-port PORT{option}");
+        succeeds(install.dev(&up).env("TZ", machine));
+        let mut show = install.shell(r#". "$0"; holdfast time-zone"#);
+        assert_eq!(succeeds(show.arg(install.path(".holdfast/env"))).trim(), expected);
+    }
+}
+
 #[tokio::test]
 async fn the_sample_resumes_its_load_after_the_cluster_stalls() {
     let install = Install::new(&PROGRAMS);

@@ -173,6 +173,9 @@ pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/dead-letters" => {
             json!({"storeId": store, "direction": "TO_STORE", "reason": "r", "bodyBase64": ""})
         }
+        "/time-zone" => json!({"timeZone": "UTC"}),
+        // That day has not ended, so an authorized request closes nothing.
+        "/periods/close" | "/periods/reopen" => json!({"through": "2999-01-31"}),
         "/keys" => json!({"name": "another", "roles": ["read"]}),
         // These bodies are deliberately invalid, so that an authorized request changes neither the leader nor the settings.
         "/cluster/leader" => json!({"to": 99}),

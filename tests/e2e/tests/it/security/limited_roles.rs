@@ -20,6 +20,7 @@ const BROWSE: &[&str] = &[
     "GET /catalog",
     "GET /catalog/{itemId}",
     "GET /scale-labels",
+    "GET /time-zone",
     "GET /categories",
     "GET /off-sale",
 ];

@@ -5,6 +5,7 @@ mod holds;
 mod money;
 mod options;
 mod orders;
+mod periods;
 mod rows;
 mod shortages;
 mod stocktakes;
@@ -157,6 +158,8 @@ impl Draw<'_> {
             Kind::PutStore => self.put_store(),
             Kind::DeleteStore => Action::DeleteStore { store: self.store() }.into(),
             Kind::SetStopSale => self.set_stop_sale(),
+            Kind::SetTimeZone => self.set_time_zone(),
+            Kind::Period => self.period(),
             Kind::SetLaunch => self.set_launch(),
             Kind::EndLaunch => Action::EndLaunch { item: self.item_or_kit() }.into(),
             Kind::OpenStocktake => self.open_stocktake(),

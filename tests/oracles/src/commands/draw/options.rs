@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Action, Command, CommandOptions, ExpectedLine, HoldView, IfShort, LetterCause, LetterKind, Line,
+    Action, Command, CommandOptions, Cost, ExpectedLine, HoldView, IfShort, LetterCause, LetterKind, Line,
     MAX_METADATA_ENTRIES, Metadata, OrderAction, OrderView, PaymentState, QtyCounts, Reporter, Rerouting,
     RowKey, SignalBasis, SourcedLine, Strategy, Target, Unit,
 };
@@ -69,6 +69,8 @@ const SCANNING: &[K] = &[
     K::ReceiptEvent,
     K::ReturnEvent,
 ];
+const INVOICED: &[K] =
+    &[K::Ship, K::AmendDelivery, K::Receive, K::Fact, K::Scan, K::ReceiveTransfer, K::ReceiptEvent];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const BUYING: &[K] = &[K::Place, K::Checkout, K::Pay, K::PayForHold];
 const CREATING: &[K] = &[K::Reserve, K::ReserveSourced, K::Place, K::Checkout];
@@ -206,6 +208,8 @@ impl Draw<'_> {
         tagged.refund_key = (on(REFUNDING) || on(REFUNDING)).then(|| self.refund_key(&command));
         tagged.within_launches = on(&[K::Confirm, K::Pay, K::PayForHold]);
         tagged.refund_failed = on(REFUNDING) || on(REFUNDING);
+        tagged.cost = on(INVOICED).then(|| Cost::new(self.amount(), quantity(self.one_of(&[1, 1, 24]))));
+        tagged.keeps_qty = on(&[K::AmendDelivery]);
         if let Some(version) = self.state.record_version(&command).filter(|_| on(&[kind])) {
             tagged.if_record_version = Some(version + u64::from(self.chance(6)));
         }

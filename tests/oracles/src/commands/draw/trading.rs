@@ -108,11 +108,14 @@ impl Draw<'_> {
             if self.rng.bool() { Some(Some(self.category())) } else { self.change(Self::category) };
         details.supplier = self.change(Self::text);
         details.attributes = self.change(Self::metadata);
-        details.cost = self.change(Self::amount);
+        self.change(Self::cost).into_iter().for_each(|cost| details.set_cost(cost));
         details.cost_from = self.maybe(3, |it| if it.chance(4) { it.future() } else { it.past() });
-        details.costs = self.maybe(8, |it| {
-            Vec::from_iter((0..it.rng.u8(..=4)).map(|_| (it.past(), it.maybe(2, Self::amount))))
-        });
+        (details.replaces_later_costs, details.converts_quantities) = (self.chance(3), self.chance(8));
+        if self.chance(8) {
+            details.set_costs(Vec::from_iter(
+                (0..self.rng.u8(..=4)).map(|_| (self.past(), self.maybe(2, Self::cost))),
+            ));
+        }
         details
     }
 

@@ -14,9 +14,10 @@ impl Draw<'_> {
             Cause::Hold { hold, .. } => Some(hold.as_request()),
             _ => None,
         });
-        let state = self.state;
+        // Lost goods may turn up.
+        let (state, takes_closed) = (self.state, self.chance(4));
         let known = self.prefer(ids.into_iter().filter_map(|id| state.transfer(id)), |it| {
-            it.status == TransferStatus::Shipped
+            it.status == TransferStatus::Shipped || (takes_closed && it.shortfall > 0)
         });
         let mut view = known.ok_or_else(|| self.one_of(&[Kind::Transfer, Kind::Ship, Kind::Reverse]))?;
         if self.is_careless() && self.chance(3) {

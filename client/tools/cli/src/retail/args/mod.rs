@@ -1,6 +1,7 @@
 //! The arguments that several subcommands share.
 
 pub mod checkout;
+pub mod cost;
 pub mod line_args;
 pub mod occurred;
 pub mod paging;

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use holdfast_engines::clock;
-use holdfast_engines::cluster::known_items;
+use holdfast_engines::cluster::time_zone::DayOrTime;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::table;
 use holdfast_files::money;
-use holdfast_sdk::api::time::Timestamp;
-use holdfast_sdk::api::{CatalogEntry, CatalogItem, ItemCost};
-use holdfast_sdk::model::{Currency, ItemId, Metadata, Reference};
+use holdfast_sdk::api::{CatalogEntry, CatalogItem, time};
+use holdfast_sdk::model::{ItemId, Metadata, Reference, UtcMillis};
 use holdfast_sdk::{CatalogQuery, Client};
+
+use crate::retail::args::cost::CostArgs;
 
 /// The details that `holdfast catalog put` can change.
 #[derive(Debug, Args)]
@@ -35,16 +35,15 @@ pub struct DetailArgs {
     /// Remove all attributes
     #[arg(long, conflicts_with = "attribute")]
     no_attributes: bool,
-    /// Current cost of a piece, or of one whole unit such as a kg, as in 12.99
-    #[arg(long, value_name = "AMOUNT")]
-    cost: Option<String>,
-    /// Currency of the cost, such as EUR [default: that of the item's cost, or else the only one in the catalog]
-    #[arg(long, requires = "cost")]
-    currency: Option<Currency>,
-    /// The cost applies from this date or RFC 3339 time, and replaces any later ones. A date begins in this machine's time zone
+    #[command(flatten)]
+    cost: CostArgs,
+    /// The cost applies from this date or RFC 3339 time until the next dated cost. A date begins in the chain's time zone
     /// [default: now]
-    #[arg(long, value_name = "DATE|TIME", value_parser = clock::past_day_or_time, requires = "cost")]
-    cost_from: Option<Timestamp>,
+    #[arg(long, value_name = "DATE|TIME", requires = "cost")]
+    cost_from: Option<DayOrTime>,
+    /// The dated cost replaces all later ones, and so becomes the current cost
+    #[arg(long, requires = "cost_from")]
+    replace_later_costs: bool,
     /// Remove the cost from now on
     #[arg(long, conflicts_with_all = ["cost", "cost_from"])]
     no_cost: bool,
@@ -87,27 +86,7 @@ pub fn change<T>(removes: bool, value: Option<T>) -> Option<Option<T>> {
 }
 
 impl DetailArgs {
-    /// Finds the currency of a cost that has none. `before` is the item's entry.
-    pub async fn complete(
-        &mut self,
-        client: &Client,
-        item: &ItemId,
-        before: Option<&CatalogItem>,
-    ) -> CliResult {
-        self.currency = self.currency.or_else(|| Some(before?.cost.as_ref()?.currency));
-        if self.cost.is_some() && self.currency.is_none() {
-            let usual = known_items::fetch(client, None).await?.currency_of(item);
-            let missing = || {
-                Failure::Usage(
-                    "--cost needs --currency, because the catalog has no single currency".to_owned(),
-                )
-            };
-            self.currency = Some(usual.ok_or_else(missing)?);
-        }
-        Ok(())
-    }
-
-    pub fn apply(self, entry: &mut CatalogEntry) -> CliResult {
+    pub async fn apply(self, client: &Client, item: &ItemId, entry: &mut CatalogEntry) -> CliResult {
         let mut pairs = BTreeMap::new();
         for (key, value) in self.attribute {
             if pairs.insert(key.clone(), value).is_some() {
@@ -116,30 +95,33 @@ impl DetailArgs {
         }
         let attributes =
             Metadata::try_from(pairs).map_err(|error| Failure::Usage(format!("--attribute: {error}")))?;
-        let cost = self
-            .cost
-            .zip(self.currency)
-            .map(|(amount, currency)| money::parse(&amount, currency))
-            .transpose();
-        let cost = cost.map_err(|error| Failure::Usage(format!("--cost: {error}")))?;
         entry.category = change(self.no_category, self.category);
         entry.supplier = change(self.no_supplier, self.supplier);
         entry.attributes = change(self.no_attributes, Some(attributes).filter(|pairs| !pairs.is_empty()));
-        entry.cost = change(self.no_cost, cost.map(Into::into));
-        entry.cost_from = self.cost_from;
+        entry.cost = change(self.no_cost, self.cost.of_item(client, item).await?);
+        if let Some(from) = self.cost_from {
+            entry.cost_from = Some(from.past_start(client, "--cost-from").await?.into());
+        }
+        entry.replace_later_costs = self.replace_later_costs;
         Ok(())
     }
 }
 
-pub fn cost_text(cost: &ItemCost) -> String {
-    money::format(cost.amount_minor.cast_signed(), cost.currency)
+/// Says until when a cost that was dated `from` applies, if `entry` has a later one.
+pub fn note_later_cost(out: &Output, entry: &CatalogItem, from: UtcMillis) {
+    if let Some(next) = entry.cost_history.iter().find(|it| time::parse(&it.from) > Some(from)) {
+        out.note(&format!(
+            "the cost applies until {}, and the current cost stays; pass --replace-later-costs to replace the later costs too",
+            next.from
+        ));
+    }
 }
 
 /// Prints an entry's costs in table format, if any has a date.
 pub fn print_cost_history(out: &Output, entry: &CatalogItem) -> CliResult {
     let mut history = table(&["cost", "from"]);
     for dated in &entry.cost_history {
-        let cost = dated.cost.as_ref().map_or_else(|| "none".to_owned(), cost_text);
+        let cost = dated.exact().map_or_else(|| "none".to_owned(), money::format_cost);
         history.add_row([
             cost.as_str(),
             if dated.from.starts_with("1970-01-01T00:00:00") { "the start" } else { &dated.from },

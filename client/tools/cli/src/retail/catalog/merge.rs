@@ -3,6 +3,7 @@
 use clap::{Args, ValueEnum};
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::{Output, tables};
+use holdfast_files::money;
 use holdfast_sdk::api::{CatalogItem, ErrorCode, ItemMerge, MergePreview};
 use holdfast_sdk::model::{ItemId, MergeBalances};
 use holdfast_sdk::{Client, Error};
@@ -72,17 +73,15 @@ impl MergeArgs {
     /// Either item may lack an entry, and the merge itself reports any other error.
     async fn warn_if_costs_differ(&self, client: &Client, out: &Output) {
         let Self { item, into, .. } = self;
-        // A single cost applies at all times, whatever its date.
-        let costs =
-            |it: &CatalogItem| json!([it.cost, (it.cost_history.len() > 1).then_some(&it.cost_history)]);
         if let Ok(old) = client.catalog_item(item).await
             && let Ok(new) = client.catalog_item(into).await
-            && old.cost.is_some()
-            && new.cost.is_some()
-            && costs(&old) != costs(&new)
+            && let Some((old, new)) = old.exact().zip(new.exact())
+            && !old.equals(new)
         {
             out.note(&format!(
-                "warning: the items' costs differ. The merge values {item} at the costs of {into}, also in past months, and cannot be undone"
+                "warning: the items' costs differ. The past keeps its values, and today has the revaluation of {item} from {} to {}. A merge cannot be undone",
+                money::format_cost(old),
+                money::format_cost(new)
             ));
         }
     }

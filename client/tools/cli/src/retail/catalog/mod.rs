@@ -15,6 +15,8 @@ use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{numbers, one_row, or_blank, sparse_table};
 use holdfast_files::columns::KnownItems;
+use holdfast_files::money;
+use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{
     AttributeChanges, CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, CatalogPatch,
     Category, Component, ItemCode,
@@ -24,7 +26,7 @@ use holdfast_sdk::{CatalogQuery, Client, Error};
 use serde::Serialize;
 use serde_json::json;
 
-use self::details::{DetailArgs, DetailFilter, change, cost_text, print_cost_history};
+use self::details::{DetailArgs, DetailFilter, change, note_later_cost, print_cost_history};
 use self::launch::LaunchCommand;
 use self::merge::MergeArgs;
 use self::recall::{OrderArgs, StopArgs};
@@ -273,12 +275,11 @@ impl CatalogCommand {
 }
 
 impl PutArgs {
-    async fn run(mut self, client: &Client, out: &Output) -> Result<CatalogItem, Failure> {
+    async fn run(self, client: &Client, out: &Output) -> Result<CatalogItem, Failure> {
         let before = match client.catalog_item(&self.item).await {
             Err(Error::Refused(_)) => None,
             entry => Some(entry?),
         };
-        self.details.complete(client, &self.item, before.as_ref()).await?;
         let is_described = self.name.is_some()
             || !(self.code.is_empty() && self.pack.is_empty() && self.component.is_empty());
         let may_be_typo = before.is_none()
@@ -294,7 +295,10 @@ impl PutArgs {
                 )));
             }
         }
-        let entry = self.send(client).await?;
+        let (entry, cost_from) = self.send(client).await?;
+        if let Some(from) = cost_from {
+            note_later_cost(out, &entry, from.get());
+        }
         if may_be_typo {
             out.note(&format!(
                 "created a new item: {} had no entry, and no store has a row of it",
@@ -304,7 +308,8 @@ impl PutArgs {
         Ok(entry)
     }
 
-    async fn send(self, client: &Client) -> Result<CatalogItem, Failure> {
+    /// Returns the new entry, and the time of its dated cost.
+    async fn send(self, client: &Client) -> Result<(CatalogItem, Option<Timestamp>), Failure> {
         let unit = self.unit.zip(self.decimals).map(|(name, decimals)| Unit::new(name, decimals));
         let unit = unit.transpose().map_err(|error| Failure::Usage(error.to_string()))?;
         let mut entry = CatalogEntry::new();
@@ -313,9 +318,10 @@ impl PutArgs {
         (entry.tracked, entry.keep_quantities) = (self.tracked, self.keep_quantities);
         entry.unit = (self.no_unit || unit.is_some()).then_some(unit);
         entry.if_version = self.if_version;
-        self.details.apply(&mut entry)?;
+        self.details.apply(client, &self.item, &mut entry).await?;
+        let cost_from = entry.cost_from;
         if self.replace {
-            return Ok(client.put_catalog_item(self.item, entry).await?);
+            return Ok((client.put_catalog_item(self.item, entry).await?, cost_from));
         }
         let mut patch = CatalogPatch::new();
         patch.name = change(self.no_name, entry.name);
@@ -328,9 +334,10 @@ impl PutArgs {
         let attributes = entry.attributes.unwrap_or_else(|| Some(Metadata::default()));
         patch.attributes =
             Some(attributes.map(|set| AttributeChanges { set, removed: self.remove_attribute }));
-        (patch.cost, patch.cost_from) = (entry.cost, entry.cost_from);
+        (patch.cost, patch.cost_from) = (entry.cost, cost_from);
+        patch.replace_later_costs = entry.replace_later_costs;
         (patch.correction, patch.if_version) = (entry.correction, entry.if_version);
-        Ok(client.patch_catalog_item(self.item, patch).await?)
+        Ok((client.patch_catalog_item(self.item, patch).await?, cost_from))
     }
 }
 
@@ -421,7 +428,7 @@ fn table(entries: &[CatalogItem]) -> Table {
             or_blank(entry.category.as_ref()),
             or_blank(entry.supplier.as_ref()),
             Vec::from_iter(attributes.map(|(key, value)| format!("{key}={value}"))).join("; "),
-            or_blank(entry.cost.as_ref().map(cost_text)),
+            or_blank(entry.exact().map(money::format_cost)),
             or_blank(entry.stop_sale.as_ref().map(|stop| format!("{} (since {})", stop.reason, stop.since))),
             or_blank(entry.launch.as_ref().map(launch::summary)),
         ]

@@ -93,8 +93,7 @@ impl ListArgs {
         let mut query = OrderQuery::default();
         query.contains = self.contains;
         query.order = self.creation.order();
-        query.since = self.creation.since;
-        query.until = self.creation.until;
+        [query.since, query.until] = self.creation.range(client).await?;
         (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
         (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
         query.owner = self.owner;

@@ -1,6 +1,6 @@
 //! `holdfast report`, and its report of promises, counts and losses.
 
-mod period;
+pub mod period;
 mod stock;
 
 use clap::{Args, Subcommand};
@@ -32,13 +32,13 @@ pub struct ReportArgs {
 /// The days of a report.
 #[derive(Debug, Args)]
 struct Period {
-    /// First day, such as 2026-11-24, at most 365 days ago [default: four weeks up to --to]
+    /// First day, such as 2026-11-24, at most 365 days ago unless the period is closed [default: four weeks up to --to]
     #[arg(long, value_name = "DATE")]
     from: Option<String>,
     /// Last day [default: today]
     #[arg(long, value_name = "DATE")]
     to: Option<String>,
-    /// Time zone of the days, such as Europe/London [default: UTC]
+    /// Time zone of the days, such as Europe/London [default: the chain's]
     #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
 }
@@ -55,7 +55,7 @@ enum StockReport {
     Items(stock::ItemArgs),
     /// Show each store's opening value, purchases, sales, losses, revaluation and closing value, with the goods in transit
     ///
-    /// Example: holdfast report period --time-zone Europe/Madrid --file month.csv
+    /// Example: holdfast report period --from 2026-12-01 --to 2026-12-31 --file month.csv
     Period(period::PeriodArgs),
 }
 

@@ -47,19 +47,53 @@ impl PeriodArgs {
         if let Some(path) = &self.file {
             period_report::save_lines(path, &report, &lines)?;
         }
-        out.line(&format!("{} to {}, in {}\n", report.from, report.to, report.time_zone))?;
+        let status = if report.closed { "closed" } else { "open" };
+        out.line(&format!("{} to {}, in {}: {status}\n", report.from, report.to, report.time_zone))?;
         let totals = lines.iter().filter(|line| line.kind != LineKind::Store).collect();
         out.print(&WithTotals { report: &report, totals }, |_| table(&lines))?;
-        let without_cost: u64 = report.stores.iter().map(|store| store.items_without_cost).sum();
-        if without_cost > 0 {
-            let rows = quantity(without_cost, "row", "rows");
+        if !report.closed && report.closed_through.as_ref() >= Some(&report.from) && !out.is_json() {
+            note_closed_periods(client, out, &report).await;
+        }
+        warn(out, &report);
+        Ok(())
+    }
+}
+
+/// Names the days of a period. The first one has no start.
+pub fn days(from: Option<&str>, through: &str) -> String {
+    from.map_or_else(|| format!("all days through {through}"), |from| format!("{from} to {through}"))
+}
+
+/// Explains why a report on days that are closed is open.
+async fn note_closed_periods(client: &Client, out: &Output, report: &PeriodReport) {
+    out.note("note: these days are not exactly whole closed periods, so their figures can still change");
+    // The report is complete without the list, so a failure to read it is no error.
+    for period in client.periods().await.map_or_default(|list| list.periods) {
+        if period.from.as_ref() <= Some(&report.to) && period.through >= report.from {
             out.note(&format!(
-                "warning: the values leave out {rows} without a cost; see holdfast catalog put --cost"
+                "  the closed period is {}, in {}; see holdfast report period --to {}",
+                days(period.from.as_deref(), &period.through),
+                period.time_zone,
+                period.through
             ));
         }
-        warn_if_negative(out, &report);
-        super::stock::warn_if_trimmed(out, report.ledger_starts_at.as_deref());
-        Ok(())
+    }
+}
+
+/// Warns of what the report leaves out, and of balances that suggest wrong dates.
+pub fn warn(out: &Output, report: &PeriodReport) {
+    let without_cost: u64 = report.stores.iter().map(|store| store.items_without_cost).sum();
+    if without_cost > 0 {
+        let rows = quantity(without_cost, "row", "rows");
+        out.note(&format!(
+            "warning: the values leave out {rows} without a cost; see holdfast catalog put --cost"
+        ));
+    }
+    warn_if_negative(out, report);
+    if let Some(start) = &report.ledger_starts_at {
+        out.note(&format!(
+            "warning: the ledger was trimmed before the close, so movements before {start} are part of the opening value"
+        ));
     }
 }
 
@@ -84,7 +118,7 @@ fn warn_if_negative(out: &Output, report: &PeriodReport) {
 }
 
 /// The columns are in the order of the sum, and a rare one appears only if a line has such a movement.
-fn table(lines: &[Line]) -> Table {
+pub fn table(lines: &[Line]) -> Table {
     let cells = |line: &Line| {
         let it = &line.figures;
         let always = |amount: i64| money::decimal(amount, line.currency);
@@ -97,7 +131,9 @@ fn table(lines: &[Line]) -> Table {
             },
             line.currency.to_string(),
             always(it.opening),
+            if_any(line.earlier_periods),
             always(it.received),
+            if_any(line.price_variance),
             if_any(it.returned),
             if_any(it.transferred_in),
             if_any(it.transferred_out),
@@ -108,13 +144,16 @@ fn table(lines: &[Line]) -> Table {
             if_any(it.corrected),
             always(line.revaluation),
             always(it.closing),
+            if_any(line.negative_closing),
             if_any(it.opening_stock),
             if_any(it.transfer_cancelled),
         ]
     };
     let titles = [
         "opening",
+        "earlier periods",
         "received",
+        "price variance",
         "returned",
         "transferred in",
         "transferred out",
@@ -125,6 +164,7 @@ fn table(lines: &[Line]) -> Table {
         "corrected",
         "revaluation",
         "closing",
+        "negative balances",
         "opening stock",
         "cancelled transfers",
     ];

@@ -24,7 +24,7 @@ pub struct ValueArgs {
     /// Show the value at this RFC 3339 time, or at the end of this date, at the costs of that time [default: now]
     #[arg(long, value_name = "TIME")]
     at: Option<String>,
-    /// Time zone of a date in --at, such as Europe/London [default: UTC]
+    /// Time zone of a date in --at, such as Europe/London [default: the chain's]
     #[arg(long, value_name = "ZONE", requires = "at")]
     time_zone: Option<String>,
     /// Also write a line for each store and category to this file: .csv, .xlsx, .jsonl or .parquet
@@ -64,7 +64,7 @@ struct Valuation {
 
 impl ValueArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let StockValueReport { at, ledger_starts_at, stores, .. } =
+        let StockValueReport { at, stores, .. } =
             client.stock_value_at(self.store.as_ref(), self.at.as_deref(), self.time_zone.as_deref()).await?;
         if let Some(path) = &self.file {
             stock_reports::save_stock_value(path, &stores)?;
@@ -76,9 +76,6 @@ impl ValueArgs {
         let in_transit = total_of(stores.iter().map(|store| &store.in_transit));
         let valuation = Valuation { at, stores, total, in_transit };
         out.print(&valuation, value_table)?;
-        if let Some(start) = ledger_starts_at {
-            out.note(&format!("warning: the ledger is trimmed, so the quantities are those of {start}"));
-        }
         let without_cost = valuation.total.items_without_cost + valuation.in_transit.items_without_cost;
         if without_cost > 0 {
             let rows = quantity(without_cost, "row", "rows");
@@ -109,23 +106,16 @@ impl ItemArgs {
                 report.items.len()
             ));
         }
-        warn_if_trimmed(out, report.ledger_starts_at.as_deref());
         Ok(())
-    }
-}
-
-pub fn warn_if_trimmed(out: &Output, ledger_starts_at: Option<&str>) {
-    if let Some(start) = ledger_starts_at {
-        out.note(&format!(
-            "warning: the ledger is trimmed, so movements before {start} are part of the opening balance"
-        ));
     }
 }
 
 fn total_of<'a>(stores: impl Iterator<Item = &'a StockValue>) -> StockValue {
     let (mut total, mut value, mut on_hand) =
         (StockValue::default(), MoneyTotals::default(), UnitTotals::default());
+    let mut negative = MoneyTotals::default();
     for store in stores {
+        store.negative_value.iter().for_each(|amount| negative.add(amount));
         store.value.iter().for_each(|amount| value.add(amount));
         store.on_hand.iter().for_each(|part| on_hand.add(part.qty, part.unit.as_ref()));
         total.items += store.items;
@@ -133,6 +123,7 @@ fn total_of<'a>(stores: impl Iterator<Item = &'a StockValue>) -> StockValue {
         total.negative_items += store.negative_items;
     }
     (total.value, total.on_hand) = (value.to_vec(), on_hand.to_vec());
+    total.negative_value = negative.to_vec();
     total
 }
 
@@ -147,6 +138,7 @@ fn value_table(valuation: &Valuation) -> Table {
             total.items.to_string(),
             count(total.items_without_cost),
             count(total.negative_items),
+            amounts::values(&total.negative_value),
         ]
     };
     let mut lines = Vec::new();
@@ -170,7 +162,7 @@ fn value_table(valuation: &Valuation) -> Table {
     numbers(
         sparse_table(
             &["store", "category", "value", "on hand", "rows"],
-            &["without cost", "negative"],
+            &["without cost", "negative", "negative value"],
             lines,
         ),
         2,

@@ -9,6 +9,7 @@ use holdfast_sdk::api::{Adjustment, Count, NewReceipt, NewSale, NewSku, OffSale,
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, Error, RowQuery};
 
+use crate::retail::args::cost::CostArgs;
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
 use crate::retail::args::reporting::{QtyMeaning, ReportedBy};
@@ -88,12 +89,16 @@ pub enum Sku {
         about: About,
     },
     /// Record a delivery or a customer return
+    ///
+    /// With --cost, a delivery is valued at what its invoice charges.
     Receive {
         #[command(flatten)]
         row: RowArgs<Units>,
         /// Record a customer return instead of a delivery
-        #[arg(long)]
+        #[arg(long, conflicts_with = "cost")]
         r#return: bool,
+        #[command(flatten)]
+        invoice: CostArgs,
         #[command(flatten)]
         by: ReportedBy,
         #[command(flatten)]
@@ -280,10 +285,11 @@ impl Sku {
                 body.order_reference = order_reference;
                 client.sell_row(&row.store, &row.item, &body).await?
             }
-            Self::Receive { row, r#return, by, meaning, about } => {
+            Self::Receive { row, r#return, invoice, by, meaning, about } => {
                 let kind = if r#return { "RETURN" } else { "DELIVERY" }.to_owned();
                 let mut body = NewReceipt::new(row.rest.0);
                 body.kind = kind;
+                body.cost = invoice.of_item(client, &row.item).await?;
                 body.reason = about.reason;
                 body.reference = about.reference;
                 body.event_id = about.event_id;

@@ -18,6 +18,7 @@ use uuid::Uuid;
 
 use super::documents::DocumentCommand;
 use crate::engine_args::lists::TransferFile;
+use crate::retail::args::cost::CostArgs;
 use crate::retail::args::occurred::{Occurred, rfc3339_time};
 use crate::retail::args::paging;
 use crate::retail::args::reporting::ReportedBy;
@@ -73,14 +74,15 @@ pub enum TransferCommand {
     /// Book a file of requests, shipments, expected deliveries or returns to suppliers
     ///
     /// A line has an item, a quantity in the item's unit, its stores and a reference. The fields of --column are from, to, item,
-    /// quantity, unit, supplier, reference and expectedAt. Importing a file again adds nothing twice. Exits with 1 if any line was
-    /// rejected; the reject file lists those lines with the reasons.
+    /// quantity, unit, supplier, reference and expectedAt, and for deliveries cost, costPer and currency. Importing a file again adds
+    /// nothing twice. Exits with 1 if any line was rejected; the reject file lists those lines with the reasons.
     ///
     /// Example: holdfast transfer import order.csv --as deliveries --to S1 --supplier Acme --reference PO-31
     Import(Box<TransferFile>),
     /// Announce a supplier's delivery, which counts as incoming stock until it is received
     ///
-    /// Receive, close or cancel it like a transfer. No stock arrives just because the expected time has passed.
+    /// Receive, close or cancel it like a transfer. No stock arrives just because the expected time has passed. Its receipts are
+    /// valued at --cost, which is what the supplier charges.
     ///
     /// Example: holdfast transfer expect S1/MUG 48 --supplier Acme --expected-at 2026-11-24T09:00:00+01:00
     Expect {
@@ -89,6 +91,8 @@ pub enum TransferCommand {
         /// Name of the supplier. Required without --expected-at
         #[arg(long, required_unless_present = "expected_at")]
         supplier: Option<Reference>,
+        #[command(flatten)]
+        invoice: CostArgs,
         #[command(flatten)]
         details: ShipmentArgs,
     },
@@ -99,14 +103,14 @@ pub enum TransferCommand {
         /// Transfer ID
         transfer: TransferId,
     },
-    /// Change when an open transfer or delivery is expected, or a delivery's quantity
+    /// Change when an open transfer or delivery is expected, or a delivery's quantity or invoice cost
     ///
     /// Example: holdfast transfer change TRANSFER --expected-at 2026-12-01T09:00:00+01:00
     Change {
         /// Transfer ID
         transfer: TransferId,
         /// Expected time of arrival in RFC 3339 format
-        #[arg(long, value_name = "TIME", value_parser = rfc3339_time, required_unless_present_any = ["no_expected_at", "qty"])]
+        #[arg(long, value_name = "TIME", value_parser = rfc3339_time, required_unless_present_any = ["no_expected_at", "qty", "cost"])]
         expected_at: Option<String>,
         /// Remove the expected time, so that the units cannot be pre-ordered
         #[arg(long, conflicts_with = "expected_at")]
@@ -115,9 +119,13 @@ pub enum TransferCommand {
         #[arg(long, value_parser = quantity)]
         qty: Option<Quantity>,
         #[command(flatten)]
+        invoice: CostArgs,
+        #[command(flatten)]
         guard: IfVersion,
     },
     /// Record the receipt of all or part of a transfer
+    ///
+    /// A supplier's delivery arrives at the cost of its order, unless --cost states the invoice's.
     Receive {
         /// Transfer ID
         transfer: TransferId,
@@ -127,6 +135,8 @@ pub enum TransferCommand {
         /// Book all of the units even if that is more than is in transit
         #[arg(long, requires = "qty")]
         allow_excess: bool,
+        #[command(flatten)]
+        invoice: CostArgs,
         #[command(flatten)]
         by: ReportedBy,
         #[command(flatten)]
@@ -302,8 +312,7 @@ impl ListArgs {
         let mut query = TransferQuery::default();
         query.contains = self.contains;
         query.order = self.creation.order();
-        query.since = self.creation.since;
-        query.until = self.creation.until;
+        [query.since, query.until] = self.creation.range(client).await?;
         (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
         (query.from_store_id, query.to_store_id) = (self.from, self.to);
         (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
@@ -341,23 +350,26 @@ impl TransferCommand {
             }
             Self::Document(command) => return command.run(client, out).await,
             Self::Import(args) => return args.into_options().run(client, out).await,
-            Self::Expect { destination, supplier, details } => {
+            Self::Expect { destination, supplier, invoice, details } => {
+                let cost = invoice.of_item(client, &destination.item).await?;
                 let mut body = NewShipment::new(destination.item, destination.store, destination.rest.0);
-                body.supplier = supplier;
+                (body.supplier, body.cost) = (supplier, cost);
                 details.send(client, body).await?
             }
             Self::Get { transfer } => return print(out, &client.get_transfer(transfer).await?),
-            Self::Change { transfer, expected_at, no_expected_at, qty, guard } => {
+            Self::Change { transfer, expected_at, no_expected_at, qty, invoice, guard } => {
                 let mut body = TransferChange::new();
                 body.expected_at = (no_expected_at || expected_at.is_some()).then_some(expected_at);
                 body.qty = qty;
+                body.cost = invoice.of_delivery(client, transfer).await?;
                 body.if_version = guard.if_version;
                 client.change_transfer(transfer, &body).await?
             }
-            Self::Receive { transfer, qty, allow_excess, by, guard, occurred } => {
+            Self::Receive { transfer, qty, allow_excess, invoice, by, guard, occurred } => {
                 let mut body = TransferReceipt::new();
                 (body.qty, body.allow_excess, body.occurred_at) = (qty, allow_excess, occurred.at);
                 body.reporter = by.reporter;
+                body.cost = invoice.of_delivery(client, transfer).await?;
                 body.if_version = guard.if_version;
                 client.receive_shipment(transfer, &body).await?
             }

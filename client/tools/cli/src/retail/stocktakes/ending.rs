@@ -43,7 +43,7 @@ pub struct PostArgs {
 enum UncountedRule {
     /// Their balances stay.
     Keep,
-    /// They are counted as empty when the stocktake was opened. Goods received since then stay.
+    /// They are counted as empty at the opening, or at the first tally if that is earlier. Goods received since then stay.
     Zero,
 }
 

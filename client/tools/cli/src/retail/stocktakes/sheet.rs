@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_engines::clock;
-use holdfast_engines::cluster::known_items;
+use holdfast_engines::cluster::{known_items, time_zone};
 use holdfast_engines::files::paths::check_outputs;
 use holdfast_engines::files::rejects::Rejects;
 use holdfast_engines::output::failure::{CliResult, Failure};
@@ -162,6 +162,7 @@ impl SheetArgs {
         if known.has_units() {
             known.scale_labels = client.scale_labels().await?.rules;
         }
+        time_zone::fill(client, &mut known.time_zone).await?;
         let assumed_time = parse(&report.occurred_at).filter(|_| occurred_at.is_none());
         let intent = Intent { assumed_time, ..Intent::default() };
         let mut reader = CountReader::open(file, &self.reading, store, known, intent, &bar)?;

@@ -1,7 +1,7 @@
 //! `holdfast stocktake tally`: adds, corrects or withdraws one tally. `sheet` loads a file of them.
 
 use clap::Args;
-use holdfast_engines::clock::past_time;
+use holdfast_engines::cluster::time_zone::DayOrTime;
 use holdfast_engines::output::Output;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_files::columns::CountedGoods;
@@ -32,9 +32,10 @@ pub struct TallyArgs {
     /// Where the units were found. An item's count occurs at its last tally in "shelf" or "sales floor", or else at its last tally
     #[arg(long, conflicts_with = "withdraw")]
     place: Option<Place>,
-    /// When the units were counted, in RFC 3339 format [default: now, or the modification time of --file]
-    #[arg(long, value_name = "TIME", value_parser = past_time, conflicts_with = "withdraw")]
-    occurred_at: Option<Timestamp>,
+    /// When the units were counted, in RFC 3339 format, or a date for the end of that day in the chain's time zone [default: now, or
+    /// the modification time of --file]
+    #[arg(long, value_name = "DATE|TIME", conflicts_with = "withdraw")]
+    occurred_at: Option<DayOrTime>,
     /// ID of the new tally, generated if omitted. Reuse it to retry safely
     #[arg(long, conflicts_with_all = ["correct", "withdraw", "file"])]
     id: Option<TallyId>,
@@ -63,10 +64,14 @@ impl TallyArgs {
     }
 
     pub async fn run(&self, client: &Client, out: &Output) -> CliResult {
+        let occurred_at = match self.occurred_at {
+            Some(at) => Some(at.past_end(client, "--occurred-at").await?.into()),
+            None => None,
+        };
         if let Some(file) = &self.sheet.file {
             return self
                 .sheet
-                .load(client, out, self.stocktake, file, self.place.as_ref(), self.occurred_at)
+                .load(client, out, self.stocktake, file, self.place.as_ref(), occurred_at)
                 .await;
         }
         let (tally, verb) = match (&self.withdraw, &self.correct) {
@@ -76,13 +81,15 @@ impl TallyArgs {
                 (withdrawal(item, stored, revision), "withdrawn")
             }
             (None, Some(id)) => {
-                let mut tally = self.stated(id.clone())?;
+                let mut tally = self.stated(id.clone(), occurred_at)?;
                 let (_, stored) = self.stored(client, id).await?;
                 (tally.place, tally.revision) =
                     (tally.place.or(stored.place), stored.revision.saturating_add(1));
                 (tally, "corrected")
             }
-            (None, None) => (self.stated(self.id.clone().unwrap_or_else(random_id))?, "recorded"),
+            (None, None) => {
+                (self.stated(self.id.clone().unwrap_or_else(random_id), occurred_at)?, "recorded")
+            }
         };
         let tally_id = tally.tally_id.clone();
         let advice = match self.withdraw.as_ref().or(self.correct.as_ref()) {
@@ -103,7 +110,7 @@ impl TallyArgs {
     }
 
     /// Builds the tally that the arguments describe.
-    fn stated(&self, id: TallyId) -> Result<NewTally, Failure> {
+    fn stated(&self, id: TallyId, occurred_at: Option<Timestamp>) -> Result<NewTally, Failure> {
         let (word, qty) =
             self.item.as_deref().zip(self.qty).expect("clap requires the item and the quantity");
         let goods = if self.barcode {
@@ -112,7 +119,7 @@ impl TallyArgs {
             value("ITEM", word, str::parse).map(CountedGoods::Item)
         };
         let mut tally = new_tally(id, goods.map_err(Failure::Usage)?, qty);
-        (tally.place, tally.occurred_at) = (self.place.clone(), self.occurred_at.map(String::from));
+        (tally.place, tally.occurred_at) = (self.place.clone(), occurred_at.map(String::from));
         Ok(tally)
     }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_files::money;
 use holdfast_job::workbook::Cell;
+use holdfast_sdk::api::ItemCost;
 use holdfast_sdk::model::{Currency, to_decimal};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -28,7 +29,7 @@ enum Kind {
     Plain,
     /// In the unit of the record's item.
     Quantity,
-    /// One `{amountMinor, currency}` or an array of them, in the currency's major unit.
+    /// One `{amountMinor, currency}` or an array of them, in the currency's major unit. An exact cost gives the cost of one.
     Money,
     Time,
 }
@@ -72,6 +73,9 @@ impl Column {
                     let decimals = u8::deserialize(field(record, "item.unit.decimals")).unwrap_or(0);
                     let qty = value.as_i64()?;
                     number(&to_decimal(if case.negated { -qty } else { qty }, decimals))
+                }
+                Kind::Money if value["per"].is_number() => {
+                    number(&money::cost_decimal(ItemCost::deserialize(value).ok()?.into()))
                 }
                 Kind::Money => total(value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)),
                 Kind::Time => time(value.as_str()?, zone),

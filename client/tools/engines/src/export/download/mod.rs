@@ -25,7 +25,7 @@ use self::column::Column;
 use self::source::{Catalog, ListRoute, Source, attach_references};
 use super::baselines;
 use crate::Task;
-use crate::cluster::members;
+use crate::cluster::{members, time_zone};
 use crate::output::Output;
 use crate::output::failure::Failure;
 
@@ -45,7 +45,8 @@ struct List {
     /// They are read one after the other.
     sources: Vec<Source>,
     columns: Vec<Column>,
-    time_zone: String,
+    /// The zone in which times are written, if it is not the chain's.
+    time_zone: Option<String>,
     /// Takes the listed rows from one snapshot of this store, each with its `baseline`.
     baselines_of: Option<StoreId>,
 }
@@ -85,8 +86,11 @@ fn invalid(problem: Problem) -> Failure {
 impl List {
     /// Returns `None` if the list has more than [`MAX_ROWS`] records.
     async fn to_workbook(&self, client: &Client, out: &Output) -> Result<Option<Vec<u8>>, Failure> {
-        let zone = TimeZone::get(&self.time_zone)
-            .map_err(|_| Failure::Usage(format!("the time zone {:?} is unknown", self.time_zone)))?;
+        let zone = match &self.time_zone {
+            Some(name) => TimeZone::get(name)
+                .map_err(|_| Failure::Usage(format!("the time zone {name:?} is unknown")))?,
+            None => time_zone::fetch(client).await?,
+        };
         let titles = Vec::from_iter(self.columns.iter().map(|column| column.title.clone()));
         let mut workbook = Workbook::new(&titles, Path::new(WORKING_DIRECTORY)).map_err(invalid)?;
         let mut snapshot = match &self.baselines_of {

@@ -4,14 +4,15 @@
 
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::{CatalogPatch, ErrorCode, MAX_BATCH_COMMANDS, Problem, Row};
-use holdfast_sdk::model::{ItemId, MAX_TOTAL, StoreId, Unit, UtcMillis};
+use holdfast_sdk::model::{
+    Fact, FactKind, ItemId, MAX_TOTAL, Occurred, Reason, StoreId, UNIT_CONVERSION, Unit, UtcMillis,
+};
 use holdfast_sdk::{Client, Error};
 
-use crate::import::commands;
 use crate::import::current::{CurrentRow, CurrentRows};
 use crate::import::modes::history;
 use crate::import::row::{FileRow, RowState};
-use crate::runs::changes::{Settings, recorded};
+use crate::runs::changes::{Settings, recorded, with_details};
 
 /// An item that gets a unit.
 pub struct Conversion {
@@ -72,13 +73,18 @@ impl Conversion {
         }
         let mut patch = CatalogPatch::new();
         (patch.unit, patch.keep_quantities) = (Some(Some(self.unit.clone())), true);
-        let mut batch = vec![patch.into_command(self.item.clone())];
+        // The flag and the counts' reason let reports read the earlier movements in the new unit.
+        let mut batch =
+            vec![with_details(patch.into_command(self.item.clone()), |it| it.converts_quantities = true)];
         let (stated, rows) = self.rows(client).await?;
         for (row, old) in stated.iter().zip(rows.iter().map(RowState::from)) {
             let new = self.scale(old);
-            batch.push(
-                commands::count(row, new.on_hand, self.at).command.with_tagged(|it| it.book_entry = true),
-            );
+            let kind = FactKind::Count { counted: new.on_hand.max(0).unsigned_abs(), as_of_seq: None };
+            let mut count = Fact::new(row.store.clone(), row.item.clone(), kind, Occurred::At(self.at));
+            count.reason = Reason::new(UNIT_CONVERSION).ok();
+            batch.push(count.into_command().with_tagged(|it| {
+                (it.book_entry, it.deficit) = (true, new.on_hand.min(0).unsigned_abs());
+            }));
             batch.extend(old.settings.commands(new.settings, &row.store, &row.item));
         }
         let replies =

@@ -3,8 +3,11 @@
 use std::collections::{HashMap, HashSet};
 
 use futures_util::TryStreamExt;
-use holdfast_sdk::model::{CatalogItem, ItemId};
+use holdfast_sdk::model::{CatalogItem, ItemId, UtcMillis};
 use holdfast_sdk::{CatalogQuery, Client, Error};
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
 use super::table::{CatalogTable, stop_reason};
 use crate::cluster::snapshot_retry;
@@ -20,6 +23,8 @@ pub struct CurrentCatalog {
     /// The file's kits, components and stopped items that have rows. It is read only if the file changes a kit, or stops an item
     /// that has no entry.
     pub stocked: HashSet<ItemId>,
+    /// The last closed day, if the file's costs are dated on or before it.
+    pub closed_through: Option<Date>,
 }
 
 impl CurrentCatalog {
@@ -29,6 +34,9 @@ impl CurrentCatalog {
         let parts: HashSet<&ItemId> =
             stated().flat_map(|entry| &entry.components).map(|(part, _)| part).collect();
         let mut current = Self::default();
+        if let Some(from) = file.cost_from {
+            current.closed_through = closed_through(client, from).await?;
+        }
         let mut items = client.catalog_items(&CatalogQuery::default());
         while let Some(item) = items.try_next().await? {
             let entry = entry_of(item);
@@ -60,4 +68,13 @@ impl CurrentCatalog {
         }
         Ok(current)
     }
+}
+
+/// Returns the last closed day, if `time` is not after it.
+async fn closed_through(client: &Client, time: UtcMillis) -> Result<Option<Date>, Error> {
+    Ok(client.periods().await?.periods.pop().and_then(|last| {
+        let zone = TimeZone::get(&last.time_zone).ok()?;
+        let day = zone.to_datetime(Timestamp::from_millisecond(time.0).ok()?).date();
+        last.through.parse().ok().filter(|through| day <= *through)
+    }))
 }

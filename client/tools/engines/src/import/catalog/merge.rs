@@ -5,7 +5,10 @@ use std::collections::{HashMap, HashSet};
 
 use holdfast_files::columns::{CatalogLine, Emptied, Field, StatedDetails};
 use holdfast_files::message::{Message, codes, quoted};
-use holdfast_sdk::model::{CatalogItem, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale, UtcMillis};
+use holdfast_files::money::is_same_cost;
+use holdfast_sdk::model::{
+    CatalogItem, Cost, ItemId, MAX_ITEM_PARTS, Quantity, Reason, StopSale, TaggedItem, UtcMillis,
+};
 
 use super::current::CurrentCatalog;
 use super::report::CatalogReport;
@@ -19,8 +22,15 @@ pub struct Change {
     pub line: u64,
     pub before: Option<CatalogItem>,
     pub after: CatalogItem,
-    /// The time from which the cost applies, if the file states the cost and the import dates it.
-    pub cost_from: Option<UtcMillis>,
+    pub dated: Option<Backdated>,
+}
+
+/// A cost that the file states and the import dates. It need not become the current one.
+#[derive(Clone, Copy)]
+pub struct Backdated {
+    pub from: UtcMillis,
+    pub cost: Cost,
+    pub replaces_later: bool,
 }
 
 impl Change {
@@ -117,10 +127,7 @@ pub fn plan(
             }
         }
         let cost = stated.details.as_ref().and_then(|details| details.cost);
-        let cost_from = cost.and(file.cost_from);
-        if let Some(from) = cost_from {
-            after.tagged.set_cost_from(from, cost);
-        }
+        let dated = cost.and_then(|cost| merge_cost(&mut after.tagged, cost, &file, &current, &mut faults));
         if let Some(details) = &stated.details {
             merge_details(&mut after, details, &mut faults);
         }
@@ -146,7 +153,7 @@ pub fn plan(
         if before.as_ref() == Some(&after) && !is_correction {
             report.record_unchanged();
         } else if before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item) {
-            changes.push(Change { line, before, after, cost_from });
+            changes.push(Change { line, before, after, dated });
         }
     }
     (changes, kits.kits)
@@ -158,8 +165,41 @@ fn clear(entry: &mut CatalogItem, emptied: Emptied) {
     entry.tagged.category.take_if(|_| emptied.has(Field::Category));
     entry.tagged.supplier.take_if(|_| emptied.has(Field::Supplier));
     entry.tagged.attributes.take_if(|_| emptied.has(Field::Attributes));
-    entry.tagged.cost.take_if(|_| emptied.has(Field::Cost));
+    if emptied.has(Field::Cost) {
+        entry.tagged.set_cost_from(clock::now(), None);
+    }
     entry.tagged.unit.take_if(|_| emptied.has(Field::Unit));
+}
+
+/// Sets a stated cost from now, or from the file's date, and then returns it.
+fn merge_cost(
+    tagged: &mut TaggedItem,
+    stated: Cost,
+    file: &CatalogTable,
+    current: &CurrentCatalog,
+    faults: &mut Vec<Message>,
+) -> Option<Backdated> {
+    // An export has only the first decimals of an average, which must not replace it.
+    let known = [file.cost_from.and_then(|from| tagged.cost_at(from)), tagged.exact_cost()];
+    let cost = known.into_iter().flatten().find(|known| is_same_cost(stated, *known)).unwrap_or(stated);
+    let Some(from) = file.cost_from else {
+        if tagged.exact_cost() != Some(cost) {
+            tagged.set_cost_from(clock::now(), Some(cost));
+        }
+        return None;
+    };
+    let mut changed = tagged.clone();
+    if file.replaces_later_costs {
+        changed.set_cost_from(from, Some(cost));
+    } else {
+        changed.insert_cost(from, Some(cost));
+    }
+    if let Some(through) = current.closed_through.filter(|_| changed != *tagged) {
+        faults.push(codes::cost_in_closed_period(through.to_string()));
+        return None;
+    }
+    *tagged = changed;
+    Some(Backdated { from, cost, replaces_later: file.replaces_later_costs })
 }
 
 /// A file never ends a stop-sale, because an outdated one would put recalled goods back on sale.
@@ -169,7 +209,6 @@ fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut V
     tagged.supplier = stated.supplier.clone().or(tagged.supplier.take());
     tagged.attributes =
         stated.attributes.clone().or(tagged.attributes.take()).filter(|pairs| !pairs.is_empty());
-    tagged.cost = stated.cost.or(tagged.cost);
     if stated.stop_sale == Some(None) && tagged.stop_sale.is_some() {
         faults.push(codes::stop_sale_stays());
     }

@@ -13,11 +13,12 @@ use std::collections::HashSet;
 
 use holdfast_files::message::codes;
 use holdfast_sdk::api::{NewStopSale, Problem};
-use holdfast_sdk::model::{CatalogItem, ItemId, RunId, UtcMillis};
+use holdfast_sdk::model::{CatalogItem, ItemId, RunId};
 use holdfast_sdk::{Client, Error};
 
 pub use self::conversion::Conversion;
 use self::current::CurrentCatalog;
+use self::merge::Backdated;
 pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
 pub use self::units::introduce_units;
@@ -46,8 +47,8 @@ pub async fn apply(
 ) -> Result<HashSet<ItemId>, Error> {
     let current = CurrentCatalog::fetch(client, &file).await?;
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
-    let patch = |before: Option<&CatalogItem>, after: &CatalogItem, cost_from: Option<UtcMillis>| {
-        let mut patch = patch::between(before, after, cost_from);
+    let patch = |before: Option<&CatalogItem>, after: &CatalogItem, dated: Option<Backdated>| {
+        let mut patch = patch::between(before, after, dated);
         patch.correction = is_correction;
         recorded(patch.into_command(after.item.clone()), run)
     };
@@ -68,11 +69,7 @@ pub async fn apply(
         if !report.is_dry_run() {
             replies = client
                 .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| {
-                    patch(
-                        change.reduced().as_ref().or(change.before.as_ref()),
-                        &change.after,
-                        change.cost_from,
-                    )
+                    patch(change.reduced().as_ref().or(change.before.as_ref()), &change.after, change.dated)
                 })))
                 .await?;
         }

@@ -1,14 +1,12 @@
 //! States a planned change of an entry as a patch, so that the fields which another client edits meanwhile stay.
 
 use holdfast_sdk::api::{self, AttributeChanges, CatalogPatch};
-use holdfast_sdk::model::{CatalogItem, Metadata, UtcMillis};
+use holdfast_sdk::model::{CatalogItem, Metadata};
+
+use super::merge::Backdated;
 
 /// Returns the patch that names what differs between two entries. It is safe to repeat.
-pub fn between(
-    before: Option<&CatalogItem>,
-    after: &CatalogItem,
-    cost_from: Option<UtcMillis>,
-) -> CatalogPatch {
+pub fn between(before: Option<&CatalogItem>, after: &CatalogItem, dated: Option<Backdated>) -> CatalogPatch {
     let blank = CatalogItem::new(after.item.clone());
     let before = before.unwrap_or(&blank);
     let (old, new) = (&before.tagged, &after.tagged);
@@ -28,7 +26,11 @@ pub fn between(
         let removed = old.attributes.iter().flat_map(Metadata::as_map).map(|(key, _)| key.clone()).collect();
         new.attributes.clone().map(|set| AttributeChanges { set, removed })
     });
-    patch.cost = (new.cost != old.cost || cost_from.is_some()).then(|| new.cost.map(Into::into));
-    patch.cost_from = cost_from.map(Into::into);
+    if let Some(Backdated { from, cost, replaces_later }) = dated {
+        (patch.cost, patch.cost_from) = (Some(Some(cost.into())), Some(from.into()));
+        patch.replace_later_costs = replaces_later;
+    } else if new.exact_cost() != old.exact_cost() {
+        patch.cost = Some(new.exact_cost().map(Into::into));
+    }
     patch
 }

@@ -3,8 +3,8 @@
 use holdfast_files::cell_text::printable;
 use holdfast_files::message::{Cause, Message};
 use holdfast_files::money;
-use holdfast_sdk::api::CatalogItem;
 use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::{CatalogItem, ItemCost};
 use holdfast_sdk::model::{ItemId, Metadata, Quantity};
 use serde::Serialize;
 
@@ -24,6 +24,12 @@ struct ListedEntry {
     after: CatalogItem,
     #[serde(skip_serializing_if = "Option::is_none")]
     cost_from: Option<String>,
+    /// The cost from then on. `after` has the current one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dated_cost: Option<ItemCost>,
+    /// The time of the next cost, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cost_until: Option<String>,
 }
 
 /// The results for the catalog, in the shape of `-o json`.
@@ -40,6 +46,9 @@ pub struct CatalogReport {
     /// The number of costs that a dated cost replaces, because they applied from its date or later.
     #[serde(skip_serializing_if = "Option::is_none")]
     costs_replaced: Option<usize>,
+    /// The number of items whose dated cost does not become the current one, because they keep a later one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    later_costs_kept: Option<u64>,
     /// Why the catalog was not imported at all.
     pub not_imported: Option<String>,
     /// The first changed entries. A dry run lists new entries too.
@@ -67,15 +76,21 @@ impl CatalogReport {
         self.dry_run
     }
 
-    pub(super) fn record(&mut self, change @ Change { line, before, after, cost_from }: &Change) {
+    pub(super) fn record(&mut self, change @ Change { line, before, after, dated }: &Change) {
         self.stopped += u64::from(change.new_stop_reason().is_some());
         if before.as_ref() == Some(after) {
             return self.record_unchanged();
         }
-        if let (Some(before), Some(from)) = (before, cost_from) {
-            let later = before.tagged.costs().into_iter().filter(|(since, _)| since >= from);
+        if let (Some(before), Some(dated)) = (before, dated.filter(|it| it.replaces_later)) {
+            let later = before.tagged.costs().into_iter().filter(|(since, _)| *since >= dated.from);
             *self.costs_replaced.get_or_insert(0) +=
-                later.filter(|(_, cost)| cost.is_some() && *cost != after.tagged.cost).count();
+                later.filter(|(_, cost)| cost.is_some_and(|cost| cost != dated.cost)).count();
+        }
+        let until = dated.and_then(|dated| {
+            after.tagged.costs().into_iter().map(|(since, _)| since).find(|since| *since > dated.from)
+        });
+        if until.is_some() {
+            *self.later_costs_kept.get_or_insert(0) += 1;
         }
         *if before.is_some() { &mut self.changed } else { &mut self.created } += 1;
         if (before.is_some() || self.dry_run) && self.changes.len() < self.max_listed {
@@ -87,9 +102,11 @@ impl CatalogReport {
             };
             self.changes.push(ListedEntry {
                 line: *line,
-                before: before.as_ref().map(|it| if cost_from.is_some() { it.into() } else { listed(it) }),
+                before: before.as_ref().map(|it| if dated.is_some() { it.into() } else { listed(it) }),
                 after: listed(after),
-                cost_from: cost_from.map(rfc3339),
+                cost_from: dated.map(|it| rfc3339(it.from)),
+                dated_cost: dated.map(|it| it.cost.into()),
+                cost_until: until.map(rfc3339),
             });
         }
     }
@@ -131,12 +148,20 @@ impl CatalogReport {
         if let Some(count @ 1..) = self.costs_replaced {
             out.line(&format!("{} {would}replaced", quantity(count as u64, "later cost", "later costs")))?;
         }
+        if let Some(count) = self.later_costs_kept {
+            out.line(&format!(
+                "{} a later cost as the current one; pass --replace-later-costs to replace the later costs too",
+                quantity(count, "item keeps", "items keep")
+            ))?;
+        }
         if !self.changes.is_empty() {
             let mut list = table(&["item", "line", "before", "after"]);
-            for ListedEntry { line, before, after, cost_from } in &self.changes {
+            for ListedEntry { line, before, after, cost_from, dated_cost, cost_until } in &self.changes {
                 let before = before.as_ref().map_or_else(|| "no entry".to_owned(), describe);
-                let dated =
-                    cost_from.as_ref().map_or_default(|from| format!("; the cost applies from {from}"));
+                let dated = cost_from.as_ref().zip(dated_cost.clone()).map_or_default(|(from, cost)| {
+                    let until = cost_until.as_ref().map_or_default(|until| format!(" until {until}"));
+                    format!("; {} applies from {from}{until}", money::format_cost(cost.into()))
+                });
                 list.add_row(vec![
                     after.item_id.to_string(),
                     line.to_string(),
@@ -182,12 +207,7 @@ fn describe(entry: &CatalogItem) -> String {
     parts.extend(
         entry.attributes.iter().flat_map(Metadata::as_map).map(|(key, value)| format!("{key}={value}")),
     );
-    parts.extend(
-        entry
-            .cost
-            .iter()
-            .map(|cost| format!("cost {}", money::format(cost.amount_minor.cast_signed(), cost.currency))),
-    );
+    parts.extend(entry.exact().map(|cost| format!("cost {}", money::format_cost(cost))));
     parts.extend(entry.stop_sale.iter().map(|stop| format!("sale stopped: {}", stop.reason)));
     printable(&parts.join(", ")).into_owned()
 }

@@ -5,6 +5,7 @@ use std::collections::hash_map::Entry;
 
 use holdfast_files::columns::{CatalogLine, Field, StatedDetails};
 use holdfast_files::message::{Cause, Message, codes, quoted};
+use holdfast_files::money::is_same_cost;
 use holdfast_sdk::model::{ItemId, ItemName, MAX_ITEM_PARTS, Reason, UtcMillis};
 use serde::Serialize;
 
@@ -26,6 +27,8 @@ pub struct CatalogTable {
     pub problems: Vec<CatalogProblem>,
     /// The time from which the stated costs apply, if not from now.
     pub cost_from: Option<UtcMillis>,
+    /// Whether those costs replace the ones with a later date.
+    pub replaces_later_costs: bool,
     positions: HashMap<ItemId, usize>,
 }
 
@@ -61,6 +64,10 @@ impl CatalogTable {
             keep_first("category", &mut kept.category, category, faults);
             keep_first("supplier", &mut kept.supplier, supplier, faults);
             keep_first("attributes", &mut kept.attributes, attributes, faults);
+            // One line may state the cost of a case, and another that of a piece.
+            let cost = cost.filter(|cost| {
+                kept.cost.is_none_or(|kept| !is_same_cost(*cost, kept) && !is_same_cost(kept, *cost))
+            });
             keep_first("cost", &mut kept.cost, cost, faults);
             // Any line that stops the sale prevails.
             if !matches!(kept.stop_sale, Some(Some(_))) && stop_sale.is_some() {

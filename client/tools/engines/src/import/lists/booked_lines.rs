@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_files::columns::{TransferKind, TransferLine};
 use holdfast_files::message::{Message, codes};
+use holdfast_files::money;
 use holdfast_sdk::api::time;
 use holdfast_sdk::api::{ErrorCode, Movement, Record, Transfer};
 use holdfast_sdk::model::{ReasonCode, TransferId, is_same_name, name_key, spelling_key};
@@ -22,12 +23,13 @@ pub enum Booking {
     Conflict(Message),
 }
 
-/// Looks for `line`, which gets the ID `id` if it is a transfer.
+/// Looks for `line`, which gets the ID `id` if it is a transfer. Unless the caller `sees_costs`, a booked cost may be hidden.
 pub async fn find(
     client: &Client,
     kind: TransferKind,
     line: &TransferLine,
     id: TransferId,
+    sees_costs: bool,
 ) -> Result<Booking, Error> {
     let of_qty = |qty: u64| if qty == line.qty.get() { Booking::Same } else { Booking::Other(qty) };
     if line.to.is_none() {
@@ -40,7 +42,7 @@ pub async fn find(
         found => Some(found?),
     };
     let Some(transfer) = transfer else { return Ok(Booking::None) };
-    Ok(match conflict(kind, line, &transfer) {
+    Ok(match conflict(kind, line, &transfer, sees_costs) {
         Some(reason) => Booking::Conflict(reason),
         // An export states what was still in transit.
         None if line.id.is_some() => Booking::Same,
@@ -51,7 +53,7 @@ pub async fn find(
     })
 }
 
-fn conflict(kind: TransferKind, line: &TransferLine, booked: &Transfer) -> Option<Message> {
+fn conflict(kind: TransferKind, line: &TransferLine, booked: &Transfer, sees_costs: bool) -> Option<Message> {
     let suppliers = line.supplier.as_ref().zip(booked.supplier.as_ref());
     // A workbook's times have no milliseconds, and its midnight is read as a date, which means 23:59.
     let is_redated = || {
@@ -60,6 +62,9 @@ fn conflict(kind: TransferKind, line: &TransferLine, booked: &Transfer) -> Optio
             |second: i64| known == Some(second) || (line.id.is_some() && known == Some(second - 86_340));
         line.expected_at.is_some_and(|at| !is_known(at.0 / 1000))
     };
+    let has_other_cost = line.cost.is_some_and(|stated| {
+        booked.cost.clone().map_or(sees_costs, |known| !money::is_same_cost(stated, known.into()))
+    });
     Some(match booked.status.as_str() {
         "CANCELLED" => codes::booked_and_cancelled(),
         "REQUESTED" if kind == TransferKind::Shipments => codes::booked_as_request(),
@@ -67,6 +72,7 @@ fn conflict(kind: TransferKind, line: &TransferLine, booked: &Transfer) -> Optio
             codes::booked_for_other_supplier()
         }
         "SHIPPED" if is_redated() => codes::booked_for_other_date(),
+        "SHIPPED" if has_other_cost && booked.qty == line.qty.get() => codes::booked_at_other_cost(),
         _ => return None,
     })
 }

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::report::{ListOptions, ListReport};
 use crate::cluster::known_stores::StoreCheck;
-use crate::cluster::members;
+use crate::cluster::{members, time_zone};
 use crate::output::Output;
 use crate::output::failure::{CliResult, refusal_message};
 use crate::{Task, clock};
@@ -33,7 +33,8 @@ impl StoreImport {
         Box::pin(self.execute(client, out))
     }
 
-    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+    async fn execute(mut self, client: &Client, out: &Output) -> CliResult {
+        time_zone::fill(client, &mut self.reading.time_zone).await?;
         let directory = client.store_directory().await?;
         let list = read_stores(&self.list.file, &self.reading, &members::epoch(client).await?, &directory)?;
         let current: HashMap<&StoreId, &StoreEntry> = directory.iter().map(|it| (&it.store_id, it)).collect();

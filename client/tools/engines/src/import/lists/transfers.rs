@@ -10,10 +10,11 @@ use holdfast_files::columns::{
     HELD_BACK, KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers,
 };
 use holdfast_files::message::{Message, codes, listed};
+use holdfast_files::money;
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
-use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, NewShipment, Problem};
+use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, ItemCost, NewShipment, Problem};
 use holdfast_sdk::model::{
-    Code, Command, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId,
+    Code, Command, Cost, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId,
 };
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
@@ -23,7 +24,7 @@ use uuid::Builder;
 use super::booked_lines::{self, Booking};
 use super::report::{Line, ListOptions, ListReport};
 use crate::Task;
-use crate::cluster::{known_items, known_stores};
+use crate::cluster::{known_items, known_stores, time_zone};
 use crate::import::commands::create;
 use crate::output::failure::{CliResult, Failure, refusal_message};
 use crate::output::{Output, amounts};
@@ -47,7 +48,7 @@ impl TransferImport {
         Box::pin(self.execute(client, out))
     }
 
-    async fn execute(self, client: &Client, out: &Output) -> CliResult {
+    async fn execute(mut self, client: &Client, out: &Output) -> CliResult {
         let kind = self.reading.kind;
         if self.occurred_at.is_some() && matches!(kind, TransferKind::Requests | TransferKind::Deliveries) {
             return Err(Failure::Usage(
@@ -55,6 +56,7 @@ impl TransferImport {
                     .to_owned(),
             ));
         }
+        time_zone::fill(client, &mut self.reading.list.time_zone).await?;
         let mut known = known_items::fetch(client, None).await?;
         if self.reading.list.selection.split_variants {
             known_items::add_stocked(client, None, &mut known).await?;
@@ -74,6 +76,7 @@ impl TransferImport {
                         kind,
                         &line.stated,
                         aliases.get(&line.stated.item).map_or(&[], Vec::as_slice),
+                        known.has_costs(),
                     )
                 })
                 .buffered(CONCURRENT_READS);
@@ -158,13 +161,14 @@ impl TransferImport {
                 (None, Some(reference)) => reference.to_string(),
                 _ => id_of(stated).to_string(),
             };
+            let at_cost = stated.cost.map_or_default(|cost| format!(" at {}", money::format_cost(cost)));
             report.record(
                 line,
                 id,
-                format!("{qty} of {} from {} to {}", stated.item, end(&stated.from), end(&stated.to)),
+                format!("{qty} of {} from {} to {}{at_cost}", stated.item, end(&stated.from), end(&stated.to)),
                 json!({
                     "itemId": stated.item, "qty": stated.qty, "fromStoreId": stated.from, "toStoreId": stated.to,
-                    "supplier": stated.supplier, "reference": stated.reference,
+                    "supplier": stated.supplier, "reference": stated.reference, "cost": stated.cost.map(ItemCost::from),
                 }),
             );
         }
@@ -247,11 +251,8 @@ fn join_lots(
         };
         let is_part =
             is_new_lot && first.stated.lot.is_some() && first.stated.expected_at == line.stated.expected_at;
-        if let Some(sum) = Quantity::new(first.stated.qty.get() + line.stated.qty.get())
-            .ok()
-            .filter(|_| is_part || sum_duplicates)
-        {
-            first.stated.qty = sum;
+        if let Some(sum) = sum_of(&first.stated, &line.stated).filter(|_| is_part || sum_duplicates) {
+            (first.stated.qty, first.stated.cost) = sum;
             first.stated.expected_at = first.stated.expected_at.max(line.stated.expected_at);
         } else {
             incomplete.insert(id);
@@ -264,16 +265,27 @@ fn join_lots(
     Ok(joined)
 }
 
+/// The quantity of two lines, and the cost that keeps their total. A line with a cost cannot be added to one without.
+fn sum_of(one: &TransferLine, other: &TransferLine) -> Option<(Quantity, Option<Cost>)> {
+    let cost = if one.cost == other.cost {
+        one.cost
+    } else {
+        Some(money::average_cost((one.cost?, one.qty), (other.cost?, other.qty))?)
+    };
+    Some((Quantity::new(one.qty.get() + other.qty.get()).ok()?, cost))
+}
+
 /// A line may have been booked before its item was renamed, under one of its `aliases`.
 async fn find_booking(
     client: &Client,
     kind: TransferKind,
     line: &TransferLine,
     aliases: &[&ItemId],
+    sees_costs: bool,
 ) -> Result<Booking, Error> {
     for item in std::iter::once(&line.item).chain(aliases.iter().copied()) {
         let line = TransferLine { item: item.clone(), ..line.clone() };
-        match booked_lines::find(client, kind, &line, id_of(&line)).await? {
+        match booked_lines::find(client, kind, &line, id_of(&line), sees_costs).await? {
             Booking::None => {}
             found => return Ok(found),
         }
@@ -340,6 +352,7 @@ fn command_of(
     body.transfer_id = Some(id_of(line));
     body.from_store_id.clone_from(&line.from);
     body.supplier = line.supplier.clone().filter(|_| kind == TransferKind::Deliveries);
+    body.cost = line.cost.map(Into::into);
     body.reference.clone_from(&line.reference);
     body.expected_at = line.expected_at.map(rfc3339);
     body.occurred_at = occurred_at;
@@ -363,6 +376,7 @@ mod tests {
             supplier: None,
             reference: "TR-1".parse().ok(),
             expected_at: None,
+            cost: None,
         };
         assert_eq!(
             [1, 2].map(|qty| id_of(&line(qty)).to_string()),

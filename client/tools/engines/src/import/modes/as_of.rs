@@ -4,10 +4,11 @@ use std::path::Path;
 use std::str::FromStr;
 use std::time::{Duration, SystemTime};
 
-use holdfast_sdk::api::time::parse;
+use holdfast_sdk::Client;
 use holdfast_sdk::model::UtcMillis;
 
 use crate::clock::{check_past, utc};
+use crate::cluster::time_zone::DayOrTime;
 use crate::output::failure::Failure;
 
 /// The value of `--as-of`.
@@ -15,8 +16,8 @@ use crate::output::failure::Failure;
 pub enum AsOf {
     /// When the import starts.
     Now,
-    /// At a stated time.
-    At(UtcMillis),
+    /// At a stated time, or at the end of a stated day.
+    At(DayOrTime),
 }
 
 impl FromStr for AsOf {
@@ -26,9 +27,9 @@ impl FromStr for AsOf {
         if text == "now" {
             return Ok(Self::Now);
         }
-        parse(text)
-            .map(Self::At)
-            .ok_or("expected an RFC 3339 time with an offset, such as 2026-11-24T02:00:00+01:00, or now")
+        text.parse().map(Self::At).map_err(
+            |_| "expected an RFC 3339 time with an offset, such as 2026-11-24T02:00:00+01:00, a date, or now",
+        )
     }
 }
 
@@ -40,6 +41,7 @@ impl FromStr for AsOf {
 /// # Errors
 /// Fails if the time is in the future, or if none is stated and the input is not a regular file.
 pub async fn resolve(
+    client: &Client,
     stated: Option<AsOf>,
     file: &Path,
     saved_at: Option<UtcMillis>,
@@ -47,7 +49,8 @@ pub async fn resolve(
     let now = utc(SystemTime::now());
     let (time, source) = match stated {
         Some(AsOf::Now) => (now, "--as-of"),
-        Some(AsOf::At(time)) => (time, "--as-of"),
+        Some(AsOf::At(DayOrTime::Time(time))) => (time, "--as-of"),
+        Some(AsOf::At(day)) => (day.past_end(client, "--as-of").await?, "--as-of"),
         None => (saved_at.map_or_else(|| modified(file), Ok)?, "the file's modification time"),
     };
     check_past(source, time).map_err(|error| {

@@ -1,7 +1,7 @@
 //! The baselines of catalog entries and of stores. Their values are hashes, and 0 stands for an empty cell.
 
 use holdfast_api::{CatalogItem, StoreEntry, time};
-use holdfast_model::{Amount, Quantity, Reason, Seq, UtcMillis};
+use holdfast_model::{Cost, Quantity, Reason, Seq, UtcMillis};
 use serde::Serialize;
 use serde_json::json;
 
@@ -34,6 +34,12 @@ fn hash(value: Option<impl Serialize>) -> i64 {
     value.map_or(0, |value| digest(&serde_json::to_string(&value).expect("it has string keys")).max(1))
 }
 
+/// Hashes a cost as its cell shows it. Existing exports have the hash of the bare amount for a cost in whole minor units.
+fn cost_hash(cost: Cost) -> i64 {
+    let cost = money::as_written(cost);
+    if cost.is_exact() { hash(Some((cost.amount(), cost.per()))) } else { hash(Some(cost.amount())) }
+}
+
 pub(super) fn label_hash(text: &str) -> i64 {
     hash(Some(as_saved(text)))
 }
@@ -57,7 +63,7 @@ pub(super) fn entry_cells(entry: &CatalogItem) -> impl Iterator<Item = (i64, Str
         None,
         entry.category.as_ref().map(ToString::to_string),
         entry.supplier.as_ref().map(ToString::to_string),
-        entry.cost.as_ref().map(|cost| money::decimal(cost.amount_minor.cast_signed(), cost.currency)),
+        entry.exact().map(money::cost_decimal),
         entry.unit.as_ref().map(|unit| unit.name().to_owned()),
         Some(json!(entry.attributes).to_string()),
         Some(json!(entry.components).to_string()),
@@ -77,7 +83,7 @@ fn entry_values(line: &CatalogLine) -> Vec<i64> {
         hash(line.tracked.filter(|tracked| !tracked)),
         details.category.as_ref().map_or(0, |it| label_hash(it.as_str())),
         details.supplier.as_ref().map_or(0, |it| label_hash(it.as_str())),
-        hash(details.cost),
+        details.cost.map_or(0, cost_hash),
         hash(line.unit.as_ref()),
         hash(details.attributes.as_ref().filter(|pairs| !pairs.is_empty())),
         hash(Some(&line.components).filter(|parts| !parts.is_empty())),
@@ -98,7 +104,7 @@ pub fn entry_baseline(epoch: &str, entry: &CatalogItem) -> Baseline {
         category: entry.category.clone(),
         supplier: entry.supplier.clone(),
         attributes: entry.attributes.clone(),
-        cost: entry.cost.clone().map(Amount::from),
+        cost: entry.exact(),
         stop_sale: entry.stop_sale.as_ref().map(|stop| Reason::new(&stop.reason).ok()),
     };
     let line = CatalogLine {

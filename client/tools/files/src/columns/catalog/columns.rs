@@ -2,6 +2,7 @@
 //! columns out would give a wrong entry.
 
 use crate::FileError;
+use crate::columns::cost::{CostColumns, per_column};
 use crate::columns::header::{Field, Header, is_listed};
 use crate::columns::meaning::{FileKind, Role};
 use crate::columns::source::Source;
@@ -43,15 +44,14 @@ pub struct CatalogColumns {
     pub category: Option<usize>,
     pub supplier: Option<usize>,
     pub attributes: Option<usize>,
-    pub cost: Option<usize>,
-    pub currency: Option<usize>,
+    pub cost: Option<CostColumns>,
     pub stop_sale: Option<usize>,
     /// The fields that were left out because several columns compete, each with the choice that it needs.
     pub doubts: Vec<(Field, Message)>,
 }
 
 impl CatalogColumns {
-    /// Finds the columns. `taken` are those that hold the item, the store or the stock. Fails only for a wrong `--column`.
+    /// Finds the columns. `taken` are those that hold the item, the store or the stock. Fails only for a wrong `--column`, or two price units.
     pub fn of(header: &Header, layout: Layout, taken: &[usize]) -> Result<Self, Message> {
         let mut doubts = Vec::new();
         let mut find = |field: Field, tiers: &[&str]| {
@@ -88,7 +88,14 @@ impl CatalogColumns {
         let supplier = find(Field::Supplier, &[SUPPLIER, SUPPLIER_ES_PT])?;
         let attributes = find(Field::Attributes, &[ATTRIBUTES])?;
         let cost = find(Field::Cost, &[COST, COST_ES_PT, DERIVED_COST])?;
-        let currency = if cost.is_some() { find(Field::Currency, &[CURRENCY])? } else { None };
+        let cost = match cost {
+            Some(cost) => Some(CostColumns {
+                cost,
+                currency: find(Field::Currency, &[CURRENCY])?,
+                per: per_column(header)?,
+            }),
+            None => None,
+        };
         let stop_sale = find(Field::StopSale, &[STOP_SALE, "salestopped"])?;
         let codes = if header.is_chosen(Field::Code) {
             Vec::from_iter(find(Field::Code, &[])?)
@@ -119,7 +126,6 @@ impl CatalogColumns {
             supplier,
             attributes,
             cost,
-            currency,
             stop_sale,
             doubts,
         })
@@ -159,10 +165,11 @@ impl CatalogColumns {
             (Field::Category, self.category),
             (Field::Supplier, self.supplier),
             (Field::Attributes, self.attributes),
-            (Field::Cost, self.cost),
-            (Field::Currency, self.currency),
-            (Field::StopSale, self.stop_sale),
-        ] {
+        ]
+        .into_iter()
+        .chain(CostColumns::fields(self.cost))
+        .chain([(Field::StopSale, self.stop_sale)])
+        {
             fields.extend(column.map(|column| (field, column)));
         }
         fields
@@ -175,9 +182,8 @@ impl CatalogColumns {
             && self.component.is_none()
             && self.tracked.is_none()
             && !self.names_units
-            && [self.category, self.supplier, self.attributes, self.cost, self.stop_sale]
-                .iter()
-                .all(Option::is_none)
+            && self.cost.is_none()
+            && [self.category, self.supplier, self.attributes, self.stop_sale].iter().all(Option::is_none)
     }
 }
 

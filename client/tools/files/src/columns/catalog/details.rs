@@ -3,30 +3,18 @@
 use std::collections::BTreeMap;
 
 use holdfast_api::ItemCost;
-use holdfast_model::{Amount, Currency, ItemId, Metadata, Reason, Reference};
+use holdfast_model::{Cost, ItemId, Metadata, Reason, Reference};
 use serde_json::Value;
 
 use super::reader::{exact_name, stored_text, tidy_name};
-use crate::columns::header::{Field, is_listed};
+use crate::columns::cost::{CostColumns, left_out};
+use crate::columns::header::Field;
 use crate::columns::ids::is_placeholder;
 use crate::columns::source::Source;
 use crate::columns::stock::layout::Layout;
 use crate::columns::stock::plan::Plan;
 use crate::columns::{BASELINE, units};
 use crate::message::{Message, codes, quoted};
-use crate::money;
-
-/// The decimals beyond its currency's that a cost may have. Purchasing systems keep average costs to four or six places.
-const EXTRA_COST_DECIMALS: u8 = 4;
-
-/// The symbols that several currencies share, each with those currencies.
-const SHARED_SYMBOLS: [(char, &str); 2] = [
-    (
-        '$',
-        "USD MXN CAD AUD NZD ARS CLP COP UYU DOP CUP BRL NIO SGD HKD TWD JMD TTD BBD BSD BZD XCD GYD SRD FJD NAD",
-    ),
-    ('¥', "JPY CNY"),
-];
 
 /// What a record states about an item's purchasing and sale. `None` leaves a value as it is.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -38,7 +26,7 @@ pub struct StatedDetails {
     /// Pairs that replace all earlier ones.
     pub attributes: Option<Metadata>,
     /// The cost of a piece, or of one whole unit.
-    pub cost: Option<Amount>,
+    pub cost: Option<Cost>,
     /// The reason for which the sale is to be stopped, or `Some(None)` if the record says that it is not stopped.
     pub stop_sale: Option<Option<Reason>>,
 }
@@ -46,8 +34,8 @@ pub struct StatedDetails {
 /// Reads the details of `item`, and adds the reason for each value that is left out to `faults`.
 pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Message>) -> StatedDetails {
     let (columns, is_exact) = (&plan.catalog, plan.layout == Layout::HoldfastCatalog);
-    let [category, supplier, attributes, cost, stop_sale] =
-        [columns.category, columns.supplier, columns.attributes, columns.cost, columns.stop_sale]
+    let [category, supplier, attributes, stop_sale] =
+        [columns.category, columns.supplier, columns.attributes, columns.stop_sale]
             .map(|column| column.filter(|column| !source.text(*column).is_empty()));
     let mut label = |field: Field, column: Option<usize>| {
         let stored =
@@ -58,7 +46,7 @@ pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Me
         category: label(Field::Category, category),
         supplier: label(Field::Supplier, supplier),
         attributes: attributes.and_then(|column| usable(read_attributes(source, column), faults)),
-        cost: cost.and_then(|column| usable(read_cost(source, plan, column, item), faults)),
+        cost: columns.cost.and_then(|columns| usable(read_cost(source, plan, columns, item), faults)),
         stop_sale: columns.stop_sale.and_then(|column| {
             match stored_text(source, plan, item, Field::StopSale, column) {
                 Some(reason) => Some(Reason::new(reason).ok()),
@@ -73,10 +61,6 @@ fn usable<T>(read: Result<Option<T>, Message>, faults: &mut Vec<Message>) -> Opt
         faults.push(fault);
         None
     })
-}
-
-fn left_out(source: &Source, column: usize, why: impl std::fmt::Display) -> Message {
-    codes::value_left_out(source.header.name(column), quoted(source.text(column)), why.to_string())
 }
 
 fn text(source: &Source, column: usize, is_exact: bool) -> Result<Option<String>, Message> {
@@ -157,29 +141,19 @@ fn read_stop_sale(source: &Source, column: usize, is_exact: bool) -> Result<Opti
 fn read_cost(
     source: &mut Source,
     plan: &Plan,
-    column: usize,
+    columns: CostColumns,
     item: &ItemId,
-) -> Result<Option<Amount>, Message> {
-    let (cell, line) = (source.text(column).to_owned(), source.record.line());
-    if let Ok(cost) = serde_json::from_str::<ItemCost>(&cell) {
+) -> Result<Option<Cost>, Message> {
+    let (column, line) = (columns.cost, source.record.line());
+    if let Ok(cost) = serde_json::from_str::<ItemCost>(source.text(column)) {
         return Ok(Some(cost.into()));
     }
-    if is_placeholder(&cell) {
-        return Ok(None);
-    }
-    let (number, in_cell) = split_currency(&cell);
-    // Other systems export 0 for a cost that nobody has entered.
     let is_own = matches!(plan.layout, Layout::Holdfast | Layout::HoldfastCatalog)
         || source.header.has_spelling(BASELINE);
-    if !is_own && number.contains('0') && number.chars().all(|c| "0.,-".contains(c)) {
+    if !columns.is_stated(source, is_own) {
         return Ok(None);
     }
-    let usual = source.items.currency_of(item).filter(|usual| {
-        SHARED_SYMBOLS
-            .iter()
-            .all(|(symbol, users)| !cell.contains(*symbol) || is_listed(users, usual.as_str()))
-    });
-    let Some(currency) = currency(source, plan, column, in_cell)?.or(usual) else {
+    let Some(currency) = columns.currency(source, item)? else {
         // A price list must not seem to have replaced the cost that stays.
         if plan.slots.is_empty() && source.items.has_cost(item) {
             return Err(left_out(
@@ -200,79 +174,5 @@ fn read_cost(
         return Err(left_out(source, column, why));
     }
     let pieces = plan.unit.map_or(Ok(1), |column| units::pieces_per_unit(source, column, item))?;
-    let (decimals, scale) =
-        (money::decimals(currency), 10_u64.pow(EXTRA_COST_DECIMALS.into()).saturating_mul(pieces));
-    // Holdfast writes a thousandth of a dinar as 0.001, which in another file could be a grouped number.
-    let has_point = plan.layout == Layout::HoldfastCatalog && decimals == 3 && number.contains('.');
-    let ungrouped = without_groups(number).filter(|_| decimals == 0);
-    let exact = source.amount(
-        column,
-        ungrouped.as_deref().unwrap_or(number),
-        decimals + EXTRA_COST_DECIMALS,
-        has_point,
-    )?;
-    let exact = source.not_negative(column, exact)?;
-    if exact > 0 && exact < scale / 2 {
-        return Err(left_out(
-            source,
-            column,
-            format!("it would be 0 with the {decimals} decimals of {currency}"),
-        ));
-    }
-    if exact % scale != 0 {
-        source.warnings.once("rounded cost", || codes::rounded_cost(line, decimals, currency));
-    }
-    Ok(Amount::new((exact + scale / 2) / scale, currency).ok().filter(|_| is_own || exact > 0))
-}
-
-/// The digits of a number such as `4.990` or `4,990`. In a currency without decimals, its mark can only group thousands.
-fn without_groups(number: &str) -> Option<String> {
-    let (first, last) = number.split_once(['.', ','])?;
-    let digits = [first, last].concat();
-    let is_grouped = (1..=3).contains(&first.len()) && last.len() == 3 && !first.starts_with('0');
-    (is_grouped && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
-}
-
-/// The currency of the cost in `column`: that of its own cell or of the currency's column, or else `--currency`.
-fn currency(
-    source: &Source,
-    plan: &Plan,
-    column: usize,
-    in_cell: Option<Currency>,
-) -> Result<Option<Currency>, Message> {
-    let code = plan.catalog.currency.map(|column| source.text(column)).filter(|code| !code.is_empty());
-    let parse = |code: &str| {
-        let symbol = || Some(split_currency(code)).filter(|(rest, _)| rest.is_empty())?.1;
-        code.parse().ok().or_else(symbol).ok_or_else(|| {
-            left_out(source, column, format!("its currency {} is not a code such as EUR", quoted(code)))
-        })
-    };
-    match (in_cell, code.map(parse).transpose()?) {
-        (Some(own), Some(other)) if own != other => {
-            Err(left_out(source, column, format!("its line's currency is {other}")))
-        }
-        (own, other) => Ok(own.or(other).or(source.currency)),
-    }
-}
-
-/// Splits a cell such as `€9,50` or `9.50 USD` into its number and its currency. Several currencies share `$` and `¥`.
-pub fn split_currency(cell: &str) -> (&str, Option<Currency>) {
-    for (symbol, code) in
-        [("€", "EUR"), ("£", "GBP"), ("R$", "BRL"), ("S/.", "PEN"), ("S/", "PEN"), ("$", ""), ("¥", "")]
-    {
-        if let Some(number) = cell.strip_prefix(symbol).or_else(|| cell.strip_suffix(symbol)) {
-            let (number, named) = split_code(number.trim());
-            return (number, named.or(code.parse().ok()));
-        }
-    }
-    split_code(cell)
-}
-
-fn split_code(text: &str) -> (&str, Option<Currency>) {
-    let is_letter = |c: char| c.is_ascii_uppercase();
-    let number = text.trim_matches(is_letter);
-    match text.trim_matches(|c: char| !is_letter(c)).parse() {
-        Ok(currency) if number.len() + 3 == text.len() => (number.trim(), Some(currency)),
-        _ => (text, None),
-    }
+    columns.read(source, item, currency, pieces, plan.layout == Layout::HoldfastCatalog).map(Some)
 }

@@ -12,7 +12,6 @@ use holdfast_model::{Code, ItemId, ItemName, Quantity, Unit};
 
 pub(super) use self::columns::CatalogColumns;
 pub use self::details::StatedDetails;
-pub(super) use self::details::split_currency;
 pub(super) use self::reader::{CatalogReader, exact_name, item_in, read_code, tidy_name};
 
 /// The part of an item's catalog entry that one record states.

@@ -2,7 +2,6 @@
 
 use holdfast_model::UtcMillis;
 use jiff::civil::Date;
-use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
 
 use super::roles::is_document_title;
@@ -185,8 +184,7 @@ impl Review {
 
     /// Refuses quantities that are dated before yesterday, but would be taken as of the assumed time.
     fn earlier_date(&self, source: &Source, intent: Intent, has_several_dates: bool) -> Option<Message> {
-        let today =
-            TimeZone::UTC.to_datetime(Timestamp::from_millisecond(intent.assumed_time?.0).ok()?).date();
+        let today = source.items.date_at(Timestamp::from_millisecond(intent.assumed_time?.0).ok()?);
         let (column, values) = self.survey.filled(Role::Date)?;
         let latest_reading = |text: &&str| {
             let dates = possible_dates(text);
@@ -213,7 +211,7 @@ impl Review {
     pub fn goods_document(&self, source: &Source) -> Option<Message> {
         let filled = |role| self.survey.filled(role).filter(|(_, values)| !values.is_empty());
         let has_lots = self.survey.columns().any(|(_, role)| matches!(role, Role::Lot | Role::Expiry));
-        let today = jiff::ZonedDateTime::now().date();
+        let today = source.items.date_at(Timestamp::now());
         let is_due = |(_, values): &(usize, Vec<&str>)| {
             values.iter().all(|text| possible_dates(text).iter().any(|date| *date >= today))
         };

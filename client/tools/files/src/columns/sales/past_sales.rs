@@ -27,9 +27,9 @@ use crate::{FileError, TimeReader};
 /// The options that say how to read a sales log.
 #[derive(Debug, Clone, Args)]
 pub struct PastSalesArgs {
-    /// Time zone of the file's times that have no offset, such as Europe/Madrid [default: this machine's]
+    /// Time zone of the file's times that have no offset, such as Europe/Madrid [default: the chain's]
     #[arg(long, value_name = "ZONE", value_parser = time_zone)]
-    time_zone: Option<TimeZone>,
+    pub time_zone: Option<TimeZone>,
     /// Format of the file's times, as for strftime, such as "%d/%m/%Y %H:%M" [default: detected]
     #[arg(long, value_name = "FORMAT")]
     time_format: Option<String>,
@@ -63,7 +63,7 @@ fn time_zone(name: &str) -> Result<TimeZone, &'static str> {
 
 impl PastSalesArgs {
     fn zone(&self) -> TimeZone {
-        self.time_zone.clone().unwrap_or_else(TimeZone::system)
+        self.time_zone.clone().unwrap_or(TimeZone::UTC)
     }
 
     /// Reads an ISO 8601 time in the file's time zone. A date stands for the start of its day.

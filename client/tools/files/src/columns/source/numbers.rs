@@ -3,11 +3,14 @@
 use std::ops::ControlFlow;
 
 use super::Source;
-use crate::columns::catalog::split_currency;
+use crate::columns::cost::split_currency;
 use crate::columns::header::Field;
 use crate::columns::number::{DecimalMark, NumberError, proven_mark, scaled};
 use crate::input::CellKind;
 use crate::message::{Message, Quoted, codes, quoted};
+
+/// The relative error that a spreadsheet's arithmetic leaves, as in 12.990000000000002.
+const FLOAT_NOISE: f64 = 1e-12;
 
 impl Source {
     /// Reads a cell as a whole number.
@@ -40,6 +43,7 @@ impl Source {
     }
 
     /// Reads `number`, which is the amount in a cell without its currency, as a whole number of its last of `decimals` places.
+    /// Further decimals are rounded.
     pub fn amount(
         &mut self,
         column: usize,
@@ -48,10 +52,8 @@ impl Source {
         has_point: bool,
     ) -> Result<i64, Message> {
         self.check_calculated(column)?;
-        let result = if self.record.cell(column).is_some_and(|cell| cell.kind == CellKind::Number) {
-            // A calculated cost can have any number of decimals.
-            let end = number.find('.').map_or(usize::MAX, |point| point + 1 + usize::from(decimals));
-            scaled(number.get(..end).unwrap_or(number), Some(DecimalMark::Point), decimals)
+        let mut result = if self.record.cell(column).is_some_and(|cell| cell.kind == CellKind::Number) {
+            scaled(number, Some(DecimalMark::Point), decimals)
         } else {
             match scaled(number, self.given_mark, decimals) {
                 Err(NumberError::Ambiguous) if has_point => {
@@ -61,6 +63,16 @@ impl Source {
                 result => result,
             }
         };
+        // A calculated cost can have any number of decimals.
+        if result == Err(NumberError::Fraction)
+            && let Ok(value) = number.replacen(',', ".", 1).parse::<f64>()
+        {
+            let (rounded, line) = (format!("{value:.*}", usize::from(decimals)), self.record.line());
+            if rounded.parse().is_ok_and(|it: f64| (it - value).abs() > value.abs() * FLOAT_NOISE) {
+                self.warnings.once("rounded cost", || codes::rounded_cost(line, decimals));
+            }
+            result = scaled(&rounded, Some(DecimalMark::Point), decimals);
+        }
         result.map_err(|error| {
             let (name, text) = (self.header.name(column), self.text(column));
             match error {

@@ -2,6 +2,7 @@
 
 use std::ops::ControlFlow;
 
+use jiff::Timestamp;
 use jiff::civil::Date;
 
 use crate::columns::StockRow;
@@ -14,8 +15,10 @@ use crate::message::{Message, argument, codes, quoted};
 const FIRST_REAL_YEAR: i16 = 1990;
 
 pub struct ExpiredLots {
-    /// The column of the dates, and today's.
-    dates: Option<(usize, Date)>,
+    /// The column of the dates.
+    column: Option<usize>,
+    /// Set at the first line, because the chain's time zone is not known when the file is opened.
+    today: Option<Date>,
     /// Whether the file's dates have the day first. The outer `None` means that no date has needed it yet.
     is_day_first: Option<Option<bool>>,
 }
@@ -23,16 +26,17 @@ pub struct ExpiredLots {
 impl ExpiredLots {
     pub fn new(source: &Source) -> Self {
         let column = source.header.with_role(Role::Expiry, FileKind::Stock).first().copied();
-        Self { dates: column.map(|column| (column, jiff::ZonedDateTime::now().date())), is_day_first: None }
+        Self { column, today: None, is_day_first: None }
     }
 
     pub fn has_dates(&self) -> bool {
-        self.dates.is_some()
+        self.column.is_some()
     }
 
     /// Returns a refusal if the current record, which states `row`, has expired. A date that stays ambiguous counts as its earlier reading.
     pub fn check(&mut self, source: &Source, row: &StockRow) -> Option<Message> {
-        let (column, today) = self.dates.filter(|_| row.on_hand > Some(0))?;
+        let column = self.column.filter(|_| row.on_hand > Some(0))?;
+        let today = *self.today.get_or_insert_with(|| source.items.date_at(Timestamp::now()));
         let text = source.text(column);
         let date = match possible_dates(text)[..] {
             [day_first, month_first] if (day_first < today) != (month_first < today) => {

@@ -6,18 +6,18 @@ use crate::money;
 /// Returns the cost of each line that says anything about its item, or else its faults.
 fn costs(text: &str, flags: &[&str]) -> Vec<String> {
     let cost = |line: crate::columns::CatalogLine| match line.details.and_then(|details| details.cost) {
-        Some(cost) => money::format(cost.minor_units().cast_signed(), cost.currency()),
+        Some(cost) => money::format_cost(cost),
         None => line.faults.iter().map(|fault| fault.text.as_str()).collect(),
     };
     lines(text, flags).into_iter().map(cost).collect()
 }
 
 #[test]
-fn a_cost_is_read_with_its_currency_and_rounded_to_the_minor_unit() {
+fn a_cost_is_read_with_its_currency_and_without_the_noise_of_floating_point() {
     let file = "SKU;Costo\nA;12,5\nB;$1.200\nC;3,50 €\nD;USD 2,00\nE;0,1250\nF;n/a\n";
     assert_eq!(
         costs(file, &["--currency", "MXN"]),
-        ["12.50 MXN", "1200.00 MXN", "3.50 EUR", "2.00 USD", "0.13 MXN"]
+        ["12.50 MXN", "1200.00 MXN", "3.50 EUR", "2.00 USD", "0.125 MXN"]
     );
     assert_eq!(
         costs("SKU;Costo;Moneda\nA;S/ 1.299,90;\nB;S/. 59,90;\nC;4,50;S/\n", &[]),
@@ -29,6 +29,7 @@ fn a_cost_is_read_with_its_currency_and_rounded_to_the_minor_unit() {
         costs("{\"sku\":\"A\",\"cost\":12.990000000000002,\"currency\":\"EUR\"}\n", &[]),
         ["12.99 EUR"]
     );
+    assert_eq!(costs("SKU,Cost\nA,12.989999999999998\n", &["--currency", "EUR"]), ["12.99 EUR"]);
     assert_eq!(
         costs("{\"sku\":\"A\",\"cost\":{\"amountMinor\":5,\"currency\":\"EUR\"}}\n", &[]),
         ["0.05 EUR"]
@@ -60,7 +61,23 @@ fn the_cost_of_a_case_is_that_of_its_pieces() {
         &["--currency", "EUR"],
     );
     assert_eq!(found[..3], ["0.50 EUR"; 3]);
-    assert!(found[3].contains("how many pieces") && found[4].contains("would be 0"), "{found:?}");
+    assert!(found[3].contains("how many pieces"), "{found:?}");
+    assert_eq!(found[4], "0.004 EUR");
+}
+
+#[test]
+fn a_cost_of_several_units_is_not_rounded() {
+    let euros = ["--currency", "EUR"];
+    for (file, expected) in [
+        ("SKU,UOM,Cost\nA,Pack 3,10.00\n", (1000, 3)),
+        ("SKU,Cost,costPer\nA,4.00,1000\n", (400, 1000)),
+        ("SKU;Costo;Unidad de precio\nA;12,50;100\n", (1250, 100)),
+        ("SKU,Cost,Price/unit\nA,2.00,5\n", (200, 1)),
+    ] {
+        let cost = lines(file, &euros).remove(0).details.unwrap().cost.unwrap();
+        assert_eq!((cost.amount().minor_units(), cost.per()), expected, "{file}");
+    }
+    assert!(costs("SKU,Cost,Price,Price unit\nA,2,9,100\n", &euros)[0].contains("--column costPer="));
 }
 
 #[test]

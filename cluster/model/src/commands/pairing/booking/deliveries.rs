@@ -1,11 +1,14 @@
 //! Reconciles transfers and expected deliveries with their receipts. Several deliveries to a row may share a reference, such as a delivery
 //! note number. A receipt that has only that reference is divided among them, and each delivery files its own part.
 
+use super::Unbooking;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::booking::units::line_of;
 use crate::commands::pairing::file::{DocumentSlot, OpenFile};
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
-use crate::commands::pairing::shares::receipts::{DeliveryLine, Vacancy, divide, tally_receipts};
+use crate::commands::pairing::shares::receipts::{
+    DeliveryLine, Vacancy, divide, paired_costs, tally_receipts,
+};
 use crate::commands::pairing::shares::shares_of;
 use crate::commands::pairing::shares::tally::{Tallies, Tally};
 use crate::commands::prelude::*;
@@ -32,9 +35,19 @@ impl Inventory {
 
     pub(crate) fn tally_receipts(&self, ix: TransferSlot, file: &OpenFile) -> Tallies {
         let transfer = self.transfers.get(ix);
+        // A new receipt that fits the shortfall is of the lost goods. A larger one is more likely another report of those that arrived.
+        let is_new =
+            |it: &&FiledReport| it.shares.is_empty() && file.incoming.is_some_and(|new| new.id == it.id);
+        let destination = self.row_key(transfer.to);
+        let findable = self.findable_units(transfer);
+        let found = file.content.reports.iter().rfind(is_new).map_or(0, |new| {
+            let qty =
+                new.goods.iter().find(|line| row_of(line) == destination).map_or(0, |line| line.qty.get());
+            if qty <= findable || new.allows_excess { qty.min(findable) } else { 0 }
+        });
         let delivery = DeliveryLine {
-            destination: self.row_key(transfer.to),
-            expected: expected_units(transfer),
+            destination,
+            expected: expected_units(transfer) + found,
             unfiled: self.unfiled_receipts(ix, file),
             is_blocked: transfer.blocked().is_some(),
         };
@@ -43,17 +56,22 @@ impl Inventory {
 
     /// Books each receipt's share on the transfer, up to its expected units unless a receipt allows an excess. Then updates its notice.
     pub(crate) fn reconcile_transfer(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
+        self.date_after_shipment(step, ix, file);
         let tallies = self.tally_receipts(ix, file);
         let transfer = self.transfers.get(ix);
         let destination = self.row_key(transfer.to);
         let totals = tallies.get(&destination).map_or([0; 4], |tally| tally.totals);
         let with_excess = file.content.reports.iter().filter(|it| it.allows_excess && !it.goods.is_empty());
-        let expected = expected_units(transfer).saturating_sub(self.unfiled_receipts(ix, file));
+        let shipped = expected_units(transfer) + self.findable_units(transfer);
+        let expected = shipped.saturating_sub(self.unfiled_receipts(ix, file));
         let mut capacity = Units::default();
         if transfer.status != TransferStatus::Cancelled {
             capacity.add(&destination, with_excess.map(|it| totals[it.source()]).fold(expected, u64::max));
         }
         let wanted = shares_of(&file.content.reports, &tallies, &mut |row, qty| capacity.take(row, qty));
+        if let Some(tally) = tallies.get(&destination).filter(|_| transfer.is_delivery()) {
+            self.share_costs(step, file, tally);
+        }
         self.rebook_reports(step, file, Act::Receipt, wanted);
         // Pass the result on to the arrival checks. A total of exactly twice the expected units suggests a double entry.
         let transfer = self.transfers.get(ix);
@@ -72,6 +90,49 @@ impl Inventory {
         let document = self.document_id(file.document);
         let finding = disagreement_in(document, &Vec::from_iter(lines));
         self.schedule_review(step, document, &mut file.content.disagreement, finding);
+    }
+
+    /// Moves the receipts that are dated before the shipment of transfer `ix` to its time, so that the goods are never in both stores. Their
+    /// bookings are taken back, for the caller to repeat. A receipt that a count has seen before the shipment's time stays, because its
+    /// goods would otherwise be added to that count.
+    fn date_after_shipment(&mut self, step: &mut Step, ix: TransferSlot, file: &mut OpenFile) {
+        let Transfer { to, status, .. } = *self.transfers.get(ix);
+        let Some(shipped_at) = self.shipped_at(ix).filter(|_| status != TransferStatus::Cancelled) else {
+            return;
+        };
+        let destination = self.row_key(to);
+        for report in file.content.reports.iter_mut().rev() {
+            let time = UtcMillis(report.occurred_at_ms);
+            if time >= shipped_at
+                || report.goods.iter().all(|line| row_of(line) != destination)
+                || report.shares.values().any(|share| share.covered > 0)
+                || (self.is_counted(to, time) && !self.is_counted(to, shipped_at))
+                || self.check_can_unbook(step, report).is_err()
+            {
+                continue;
+            }
+            self.unbook_report(step, file.document, report, Unbooking::Match);
+            report.occurred_at_ms = shipped_at.0;
+            if let Some(incoming) = file.incoming.as_mut().filter(|it| it.id == report.id) {
+                incoming.occurred_at = incoming.occurred_at.and(Some(shipped_at));
+            }
+        }
+    }
+
+    /// Gives each receipt its [`paired_costs`]. If that changes one, its booking is taken back, for the caller to repeat.
+    fn share_costs(&mut self, step: &mut Step, file: &mut OpenFile, tally: &Tally) {
+        let costs = paired_costs(tally, &|position| file.content.reports[position].cost);
+        for (allotment, cost) in tally.allotments.iter().zip(costs).rev() {
+            let report = &mut file.content.reports[allotment.claim.report];
+            // The other components of a kit must not get this one's cost.
+            if report.paired_cost != cost
+                && report.goods.len() == 1
+                && self.check_can_unbook(step, report).is_ok()
+            {
+                self.unbook_report(step, file.document, report, Unbooking::Match);
+                report.paired_cost = cost;
+            }
+        }
     }
 
     /// Whether a receipt that has only a reference can belong to this transfer, which must be uncancelled and have departed by then.
@@ -214,6 +275,7 @@ impl Inventory {
         let tally = tallies.get(row);
         Vacancy {
             expected: expected_units(self.transfers.get(ix)),
+            findable: self.findable_units(self.transfers.get(ix)),
             booked: self.unfiled_receipts(ix, file).saturating_add(tally.map_or(0, Tally::units)),
             totals: tally.map_or([0; 4], |tally| tally.totals),
             latest_ms: tally.map(|tally| tally.latest_ms),

@@ -155,6 +155,9 @@ impl Inventory {
         };
         let uncovered = lines_with(report, |share| share.units - share.covered);
         self.book_plain(step, report.by(), &plain_kind, uncovered);
+        if let DocumentSlot::Transfer(ix) = document {
+            self.tag_receipts(step, first, ix);
+        }
         self.date_report(step, first, report, time);
         // Only plain movements need a marker, because the others name their document in the ledger.
         for original in report.booked.iter().filter(|it| it.document.is_none()) {
@@ -177,6 +180,9 @@ impl Inventory {
         report: &mut FiledReport,
         time: Option<UtcMillis>,
     ) {
+        if let (Act::Receipt, Some(time)) = (report.act, time) {
+            self.date_found_goods(step, first, time);
+        }
         self.date_movements_at(step, first, report.event.as_ref(), time);
         if report.is_dated {
             self.note_occurrence(step, first, UtcMillis(report.occurred_at_ms));

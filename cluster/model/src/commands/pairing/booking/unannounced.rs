@@ -2,15 +2,17 @@
 //! as tracked events under their reference. If staff and the till each report 24 units under one reference, only 24 stay booked.
 
 use super::deliveries::NEXT_DELIVERY_MS;
+use crate::Cost;
 use crate::commands::booking::step::ArrivalChange;
 use crate::commands::booking::units::line_of;
 use crate::commands::pairing::notices::{TalliedLine, disagreement_in};
-use crate::commands::pairing::shares::tally::{Claim, DocumentLine, tally};
+use crate::commands::pairing::shares::receipts::paired_costs;
+use crate::commands::pairing::shares::tally::{Allotment, Claim, DocumentLine, tally};
 use crate::commands::prelude::*;
 use crate::commands::reversals::reversal::OnReturned;
 use crate::commands::reversals::tracking::{MATCHED, MATCHED_REASON};
 use crate::tables::arrivals::{Paperwork, SAME_ARRIVAL_MS};
-use crate::tables::recent::events::{EventKind, Report};
+use crate::tables::recent::events::{EventKind, Particulars, Report};
 use crate::tables::recent::keys::ReferenceMatch;
 use crate::tables::reports::{Act, FiledReport};
 
@@ -48,6 +50,7 @@ impl Inventory {
             waiting.map(|(id, event)| ((event.first_booked.first().map_or(0, |it| it.0.0), id), event)),
         );
         let mut receipts = Vec::new();
+        let mut costs = Vec::new();
         let mut claims = Vec::new();
         // Receipts need pairing if they have several sources, or were paired before: they then have paired units or a review.
         let mut is_shared = self.recent.reviews().get(key.as_document()).is_some();
@@ -62,13 +65,19 @@ impl Inventory {
             let (booked, paired) = self.waiting_units(event, row);
             claims.push(Claim::of(receipts.len(), &report, booked + paired));
             receipts.push((id, booked));
+            // The other components of a kit must not get this one's cost.
+            let has_one_item = event.report.as_ref().is_some_and(|it| it.goods.len() == 1);
+            costs.push((report.cost, report.paired_cost, has_one_item));
             is_shared |= paired > 0 || report.source() != claims[0].source;
         }
         let tally = tally(DocumentLine { act: Act::Receipt, ..DocumentLine::default() }, claims);
-        for allotment in tally.allotments.iter().rev() {
+        let paired_costs = paired_costs(&tally, &|position| costs[position].0);
+        for (allotment, cost) in tally.allotments.iter().zip(paired_costs).rev() {
             let (id, booked) = receipts[allotment.claim.report];
-            if is_shared && booked != allotment.units {
-                self.rebook_unannounced(step, id, row, allotment.units, allotment.claim.qty);
+            let (_, earlier_cost, has_one_item) = costs[allotment.claim.report];
+            let cost = cost.filter(|_| has_one_item);
+            if (is_shared && booked != allotment.units) || cost != earlier_cost {
+                self.rebook_unannounced(step, id, row, allotment, cost);
             }
         }
         let events = receipts.iter().filter_map(|(id, _)| self.recent.events().get(*id));
@@ -86,16 +95,28 @@ impl Inventory {
         self.schedule_review(step, key.as_document(), &mut Some(0), finding);
     }
 
-    /// Reverses a waiting receipt's booking on `row`, and books `units` instead. The rest of its `reported` units count as paired.
-    fn rebook_unannounced(&mut self, step: &mut Step, id: u128, row: RowSlot, units: u64, reported: u64) {
+    /// Reverses a waiting receipt's booking on `row`, and books its `allotment` instead. The rest of its units count as paired.
+    fn rebook_unannounced(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        row: RowSlot,
+        allotment: &Allotment,
+        paired_cost: Option<Cost>,
+    ) {
+        let (units, reported) = (allotment.units, allotment.claim.qty);
         let Some(mut event) = self.recent.events().get(id).cloned() else {
             debug_assert!(false, "the tally has only stored events");
             return;
         };
-        let Some(report) = event.report.clone() else {
+        let Some(report) = &mut event.report else {
             debug_assert!(false, "a waiting event has its report");
             return;
         };
+        if paired_cost != report.particulars.paired_cost() {
+            report.particulars = paired_cost.map_or(Particulars::None, Particulars::PairedCost);
+        }
+        let report = report.clone();
         let key = self.row_key(row);
         let on_row = event.booked.extract_if(.., |it| self.current_row(&it.row) == key);
         let originals = Vec::from_iter(on_row.map(|it| Original { occurred_at: report.occurred_at, ..it }));

@@ -1,6 +1,7 @@
 //! Tallies the receipts of a delivery, and divides a receipt among the deliveries that share its reference.
 
-use super::tally::{DocumentLine, Tallies, claims_of, tally};
+use super::tally::{DocumentLine, Tallies, Tally, claims_of, tally};
+use crate::Cost;
 use crate::commands::prelude::*;
 use crate::tables::arrivals::SAME_ARRIVAL_MS;
 use crate::tables::reports::{Act, FiledReport, Totals};
@@ -37,18 +38,38 @@ pub fn tally_receipts(reports: &[FiledReport], delivery: &DeliveryLine) -> Talli
     tallies
 }
 
+/// For each of a tally's allotments, the cost that it takes from a report that is paired with it. Staff may scan the goods before the
+/// system with the invoice reports them. `stated` gives a report's own cost by its position, and a report that has one takes no other.
+pub fn paired_costs(tally: &Tally, stated: &dyn Fn(usize) -> Option<Cost>) -> Vec<Option<Cost>> {
+    let mut invoices = Vec::from_iter(
+        tally
+            .allotments
+            .iter()
+            .filter_map(|it| Some((it.claim.source, stated(it.claim.report)?, it.claim.qty - it.units))),
+    );
+    let costs = tally.allotments.iter().map(|it| {
+        let (_, cost, paired) =
+            invoices.iter_mut().find(|(source, _, paired)| *source != it.claim.source && *paired > 0)?;
+        *paired = paired.saturating_sub(it.units);
+        (it.units > 0 && stated(it.claim.report).is_none()).then_some(*cost)
+    });
+    costs.collect()
+}
+
 /// The state of one delivery that determines how much of a receipt it can take.
 pub struct Vacancy {
     pub expected: u64,
+    /// The lost units that may still arrive.
+    pub findable: u64,
     pub booked: u64,
     pub totals: Totals,
     /// The time of its latest report.
     pub latest_ms: Option<i64>,
 }
 
-/// Divides the `total` units of a receipt among deliveries, and returns each one's part. Three passes go over the deliveries, oldest first:
-/// pair with recent reports of others, fill open deliveries, and pair with older reports. Any excess goes to the last delivery that got
-/// units, or else to the one at position `home`.
+/// Divides the `total` units of a receipt among deliveries, and returns each one's part. Four passes go over the deliveries, oldest first:
+/// pair with recent reports of others, fill open deliveries, pair with older reports, and make up for shortfalls. Any excess goes to the
+/// last delivery that got units, or else to the one at position `home`.
 pub fn divide(
     receipt: &FiledReport,
     total: u64,
@@ -58,10 +79,11 @@ pub fn divide(
 ) -> Vec<u64> {
     let is_near =
         |it: &Vacancy| it.latest_ms.is_some_and(|at| at.abs_diff(receipt.occurred_at_ms) <= SAME_ARRIVAL_MS);
-    let limits: [&dyn Fn(&Vacancy) -> u64; 3] = [
+    let limits: [&dyn Fn(&Vacancy) -> u64; 4] = [
         &|it| if is_near(it) { it.booked } else { 0 },
         &|it| if it.booked < it.expected { it.expected } else { 0 },
         &|it| it.booked,
+        &|it| if it.findable > 0 { it.expected + it.findable } else { 0 },
     ];
     let mut parts = vec![0; vacancies.len()];
     let mut qty = total;

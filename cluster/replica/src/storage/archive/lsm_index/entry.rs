@@ -13,7 +13,7 @@ use holdfast_model::{ArchivedRecord, OrderId, ReferenceKey, Seq};
 use lsm_tree::Slice;
 use uuid::Uuid;
 
-use super::engine::corrupt;
+use crate::storage::lsm_engine::corrupt;
 
 pub type Key = [u8; 17];
 

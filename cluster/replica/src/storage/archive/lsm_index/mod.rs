@@ -5,7 +5,6 @@
 
 mod buffer;
 mod compactor;
-mod engine;
 mod entry;
 mod tables;
 #[cfg(test)]
@@ -26,6 +25,7 @@ use self::entry::Entry;
 use self::tables::Tables;
 use super::Index;
 use crate::storage::block_log::is_corrupt;
+use crate::storage::lsm_engine as engine;
 
 /// The most entries in the write buffer. They just fit a hash table of 2^19 slots, which takes 13 MiB. A smaller one
 /// makes more runs, so that compaction rewrites each entry more often.

@@ -12,8 +12,11 @@ use lsm_tree::{AbstractTree, AnyTree, Guard, SeqNo, SequenceNumberCounter};
 use parking_lot::RwLock;
 
 use super::compactor::TrimFilter;
-use super::engine::{self, call, corrupt};
 use super::entry::{self, Entry, FLUSHED, Key, KeyRange, PURGED};
+use crate::storage::lsm_engine::{self as engine, call, corrupt};
+
+/// The size of the block cache. Bloom filters take 10 bits for each entry, so it holds those of about 20 million.
+const CACHE_BYTES: u64 = 32 << 20;
 
 /// The index uses no snapshots: reads see the newest version of a key, and compactions keep only that.
 const LATEST: SeqNo = SeqNo::MAX;
@@ -71,7 +74,7 @@ impl Tables {
     fn open(dir: &Path, start: &Arc<AtomicU64>) -> io::Result<Self> {
         let filter = TrimFilter { start: start.clone(), is_stopping: Arc::default() };
         let versions = SequenceNumberCounter::default();
-        let tree = engine::open(dir, &versions, Arc::new(filter.clone()))?;
+        let tree = engine::open(dir, CACHE_BYTES, &versions, Some(Arc::new(filter.clone())))?;
         Ok(Self {
             dir: dir.to_owned(),
             size_bytes: AtomicU64::new(tree.disk_space()),

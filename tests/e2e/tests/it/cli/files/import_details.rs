@@ -51,7 +51,7 @@ async fn an_undo_takes_back_a_files_dated_costs_although_a_later_one_was_set() {
     assert!(shop.run(&format!("{put} 8 --cost-from 2999-01-01"), 2).await.1.contains("in the future"));
 
     shop.write("costs.csv", "SKU,Cost,Currency\nOIL,70,EUR\nNEW,1,EUR\n");
-    let import = "import costs.csv --cost-from 2020-02-01T00:00:00Z";
+    let import = "import costs.csv --cost-from 2020-02-01T00:00:00Z --replace-later-costs";
     let run = shop.json(import, 0).await["runId"].take();
     let (shown, _) = shop.run("catalog get OIL", 0).await;
     assert!(shown.contains("6.35") && shown.contains("2020-02-01") && !shown.contains("7.90"), "{shown}");
@@ -66,6 +66,82 @@ async fn an_undo_takes_back_a_files_dated_costs_although_a_later_one_was_set() {
     assert_eq!(shop.json("catalog get OIL", 0).await["costHistory"], history);
     shop.run("catalog get NEW", 1).await;
     assert_eq!(shop.json("catalog put NEW", 0).await.get("costHistory"), None);
+}
+
+#[tokio::test]
+async fn a_repaired_cost_keeps_the_later_one_and_an_undo_restores_it() {
+    let shop = Fixture::start().await;
+    let put = "catalog put OIL --currency EUR --cost";
+    shop.run(&format!("{put} 7.90 --cost-from 2020-01-01T00:00:00Z"), 0).await;
+    let (_, note) = shop.run(&format!("{put} 65 --cost-from 2019-12-01T00:00:00Z"), 0).await;
+    assert!(note.contains("until 2020-01-01") && note.contains("--replace-later-costs"), "{note}");
+    let history = shop.get("/catalog/OIL").await["costHistory"].take();
+
+    let report = shop.import("SKU,Cost\nOIL,6.50\n", " --cost-from 2019-12-01T00:00:00Z", 0).await;
+    assert_eq!(report["catalog"]["laterCostsKept"], 1);
+    let entry = shop.get("/catalog/OIL").await;
+    assert_eq!(entry["costHistory"][0]["cost"]["amountMinor"], 650);
+    assert_eq!(entry["cost"]["amountMinor"], 790);
+    shop.run(&format!("undo {}", report["runId"].as_str().unwrap()), 0).await;
+    assert_eq!(shop.get("/catalog/OIL").await["costHistory"], history);
+}
+
+#[tokio::test]
+async fn an_exact_cost_survives_an_export_an_import_and_an_undo() {
+    let shop = Fixture::start().await;
+    shop.import("SKU,Qty,Cost\nwasher,10000,0.004\n", " --store S1 --currency EUR", 0).await;
+    assert!(shop.run("report stock-value", 0).await.0.contains("40.00"));
+    assert!(shop.run("catalog get washer", 0).await.0.contains("0.004 EUR"));
+    shop.run("catalog put TEA --name Tea --cost 10.00 --cost-per 3", 0).await;
+    shop.run("export catalog --to catalog.csv", 0).await;
+    for flags in ["", " --ignore-column baseline"] {
+        shop.run(&format!("import catalog.csv{flags}"), 0).await;
+        assert_eq!(shop.get("/catalog/TEA").await.get("costHistory"), None, "{flags}");
+    }
+    let report = shop.import("SKU,Cost\nTEA,3.33\n", "", 0).await;
+    assert_eq!(report["catalog"]["changed"], 1);
+    shop.run(&format!("undo {}", report["runId"].as_str().unwrap()), 0).await;
+    let exact = json!({"amountMinor": 1000, "currency": "EUR", "per": 3});
+    assert_eq!(shop.get("/catalog/TEA").await["exactCost"], exact);
+}
+
+#[tokio::test]
+async fn a_delivery_has_the_invoice_cost_of_its_file_or_its_command() {
+    let shop = Fixture::start().await;
+    for line in [
+        "sku create S1/MUG 0",
+        "catalog put MUG --pack 15449000000993=3 --cost 2 --currency EUR",
+        "catalog put HAM --name Ham --unit kg --decimals 3",
+    ] {
+        shop.run(line, 0).await;
+    }
+    let import = "transfer import order.csv --as deliveries --to S1 --supplier Acme --reference";
+    let cost = |minor: u64| json!({"amountMinor": minor, "currency": "EUR"});
+    let case = json!({"amountMinor": 1000, "currency": "EUR", "per": 3});
+    for (reference, file, expected) in [
+        ("A", "SKU,Qty,Cost,Unit cost,Price\nMUG,10,20.80,2.08,5\n", cost(208)),
+        ("B", "Código de barras;Cantidad;Precio de compra\n15449000000993;2;10,00\n", case),
+        ("C", "SKU,Qty,Unit,Costo\nHAM,500,g,0.02\n", cost(2000)),
+        ("D", "SKU,Qty,Lot,Cost\nMUG,1,L1,1.00\nMUG,3,L2,2.00\n", cost(175)),
+        ("E", "SKU,Qty,Price,Total\nMUG,10,5,50\n", json!(null)),
+    ] {
+        shop.write("order.csv", file);
+        shop.run(&format!("{import} {reference}"), 0).await;
+        let listed = shop.json(&format!("transfer list --reference {reference}"), 0).await;
+        let get = format!("transfer get {}", listed[0]["transferId"].as_str().unwrap());
+        assert_eq!(shop.json(&get, 0).await["cost"], expected, "{file}");
+    }
+    for (reference, file, code) in [
+        ("A", "SKU,Qty,Cost\nMUG,10,2.10\n", "booked_at_other_cost"),
+        ("F", "SKU,Qty,Unit price,Cost\nMUG,10,2.08,20.80\n", "cost_is_line_total"),
+    ] {
+        shop.write("order.csv", file);
+        assert_eq!(codes(&shop.json(&format!("{import} {reference}"), 1).await["rejections"]), [code]);
+    }
+    let order = shop.json("transfer expect S1/MUG 24 --supplier Acme --cost 3", 0).await;
+    let id = order["transferId"].as_str().unwrap();
+    shop.run(&format!("transfer change {id} --cost 60 --cost-per 24"), 0).await;
+    assert!(shop.run(&format!("transfer get {id}"), 0).await.0.contains("2.50 EUR"));
 }
 
 #[tokio::test]

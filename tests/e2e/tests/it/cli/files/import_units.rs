@@ -54,6 +54,16 @@ async fn stock_in_whole_numbers_is_converted_only_on_request() {
 }
 
 #[tokio::test]
+async fn the_stock_before_a_conversion_is_exported_in_the_new_unit() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1/RICE 0", 0).await;
+    shop.run("sku receive S1/RICE 9 --occurred-at 2020-01-10T00:00:00Z", 0).await;
+    shop.import("SKU,Name,Unit\nRICE,Rice,kg\n", " --adopt-units", 0).await;
+    shop.run("export rows --at 2020-01-31T00:00:00Z --to past.csv", 0).await;
+    assert!(shop.read("past.csv").contains("S1,RICE,9000,0,9000"), "{}", shop.read("past.csv"));
+}
+
+#[tokio::test]
 async fn a_case_is_divided_by_its_size_or_rejected() {
     let shop = Fixture::start().await;
     shop.run("sku create S1/water 48", 0).await;

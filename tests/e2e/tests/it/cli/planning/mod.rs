@@ -1,6 +1,7 @@
 //! `holdfast plan`, `holdfast report` and `holdfast export rows --at`.
 
 mod past_stock;
+mod periods;
 mod plans;
 mod report;
 

@@ -163,7 +163,13 @@ async fn losses_and_variances_are_shown_by_unit_and_ranked_by_value() {
 
     shell.json("sku sale S1/tv 6").await;
     shell.shows("report --store S1 stock-value", 2, &["after its name"]).await;
-    shell.shows("report stock-value --file value.csv", 0, &["S1 (all) -395.80 EUR 6 + 3.500 kg 3 1 1"]).await;
+    shell
+        .shows(
+            "report stock-value --file value.csv",
+            0,
+            &["S1 (all) -395.80 EUR 6 + 3.500 kg 3 1 1 -400.00 EUR"],
+        )
+        .await;
     shell
         .shows(
             "report items --store S1 --category Veg --file items.csv",
@@ -174,7 +180,7 @@ async fn losses_and_variances_are_shown_by_unit_and_ranked_by_value() {
     let read = |name: &str| std::fs::read_to_string(shell.dir.path().join(name)).unwrap();
     assert!(
         read("value.csv")
-            .contains("\nS1,Electrical,-400.00,EUR,1,0,1,'-1,,\nS1,Veg,4.20,EUR,1,0,0,3.500 kg,,\n"),
+            .contains("\nS1,Electrical,-400.00,EUR,1,0,1,'-1,,,-400.00\nS1,Veg,4.20,EUR,1,0,0,3.500 kg,,,\n"),
         "{}",
         read("value.csv")
     );

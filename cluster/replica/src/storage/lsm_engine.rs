@@ -15,9 +15,6 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::storage::block_log::is_corrupt;
 
-/// The size of the block cache. Bloom filters take 10 bits for each entry, so it holds those of about 20 million.
-const CACHE_BYTES: u64 = 32 << 20;
-
 /// The most table files that stay open for look-ups.
 const OPEN_FILES: usize = 64;
 
@@ -46,16 +43,21 @@ pub fn call<T>(work: impl FnOnce() -> lsm_tree::Result<T>) -> io::Result<T> {
 }
 
 /// Opens or creates a tree. `versions` advances whenever its set of tables changes.
-pub fn open(dir: &Path, versions: &SequenceNumberCounter, filter: Arc<dyn Factory>) -> io::Result<AnyTree> {
+pub fn open(
+    dir: &Path,
+    cache_bytes: u64,
+    versions: &SequenceNumberCounter,
+    filter: Option<Arc<dyn Factory>>,
+) -> io::Result<AnyTree> {
     // Filters and block indexes are partitioned and not pinned, so that they count against the cache.
     let config = Config::new(dir, versions.clone(), SequenceNumberCounter::default())
-        .use_cache(Arc::new(Cache::with_capacity_bytes(CACHE_BYTES)))
+        .use_cache(Arc::new(Cache::with_capacity_bytes(cache_bytes)))
         .use_descriptor_table(Some(Arc::new(DescriptorTable::new(OPEN_FILES))))
         .filter_block_partitioning_policy(PinningPolicy::all(true))
         .index_block_partitioning_policy(PinningPolicy::all(true))
         .filter_block_pinning_policy(PinningPolicy::disabled())
         .index_block_pinning_policy(PinningPolicy::disabled())
-        .with_compaction_filter_factory(Some(filter));
+        .with_compaction_filter_factory(filter);
     call(|| {
         let tree = config.open()?;
         versions.fetch_max(tree.get_highest_persisted_seqno().map_or(0, |highest| highest + 1));
