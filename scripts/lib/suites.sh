@@ -14,7 +14,7 @@ install_tools_of() {
       quietly $tool actionlint; quietly $tool cargo-deny; quietly scripts/lint-dashboard install
       install_tools_of sdks
       ;;
-    e2e) $system curl ip mariadbd postgres; quietly $tool seaweedfs; quietly $tool promtool ;;
+    e2e) $system curl ip libfaketime mariadbd postgres; quietly $tool seaweedfs; quietly $tool promtool ;;
     browser) $system chromedriver chromium-headless-shell nginx; quietly $tool axe ;;
     brokers) $system kcat nats-server rabbitmq-server ;;
     chaos) $system ip libfaketime ;;

@@ -87,8 +87,8 @@ export function openLineExclusion(stocktake, line) {
   const tallyId = newUuid();
   function tallies() {
     if (!accept.checked) return withdrawals(line);
-    // What is expected of an uncounted item is its stock at the opening.
-    if (line.counted === null) return [{ tallyId, itemId, qty: expected, occurredAt: stocktake.openedAt }];
+    // What is expected of an uncounted item is its stock when the counting began.
+    if (line.counted === null) return [{ tallyId, itemId, qty: expected, occurredAt: line.countedAt ?? stocktake.openedAt }];
     return line.tallies.map((tally, index) => revised(line, tally, index === 0 ? expected : 0));
   }
   const choices = h(
