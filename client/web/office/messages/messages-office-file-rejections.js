@@ -287,6 +287,26 @@ export const rejections = messages({
     es: "Esta línea ya está registrada para otra fecha. Cambie la fecha en el documento existente.",
     pt: "Esta linha já está registrada para outra data. Altere a data no documento existente.",
   },
+  booked_at_other_cost: {
+    en: "This line is already recorded at another cost, or without one. Change the cost in the existing document.",
+    es: "Esta línea ya está registrada con otro costo, o sin costo. Cambie el costo en el documento existente.",
+    pt: "Esta linha já está registrada com outro custo, ou sem custo. Altere o custo no documento existente.",
+  },
+  cost_without_currency: {
+    en: "“{value}” in the column “{column}” has no currency. Add a currency column.",
+    es: "“{value}” en la columna “{column}” no tiene moneda. Agregue una columna de moneda.",
+    pt: "“{value}” na coluna “{column}” não tem moeda. Adicione uma coluna de moeda.",
+  },
+  cost_is_line_total: {
+    en: "“{value}” in the column “{column}” seems to be the line's total, because it is the quantity times “{price}”. Choose the column with the cost of one unit.",
+    es: "“{value}” en la columna “{column}” parece el total de la línea, porque es la cantidad por “{price}”. Elija la columna con el costo de una unidad.",
+    pt: "“{value}” na coluna “{column}” parece ser o total da linha, porque é a quantidade vezes “{price}”. Escolha a coluna com o custo de uma unidade.",
+  },
+  cost_in_closed_period: {
+    en: "The cost was left out, because the books are closed through {through}. Choose a later date for the costs, or reopen the period.",
+    es: "El costo se omitió, porque los libros están cerrados hasta el {through}. Elija una fecha posterior para los costos, o reabra el período.",
+    pt: "O custo foi omitido, porque os livros estão fechados até {through}. Escolha uma data posterior para os custos, ou reabra o período.",
+  },
   value_left_out: {
     en: "The value “{value}” cannot be used, and is left out.",
     es: "El valor “{value}” no se puede usar y se omite.",

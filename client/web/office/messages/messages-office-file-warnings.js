@@ -130,9 +130,9 @@ export const warnings = messages({
     pt: "A linha {line} é a primeira cujo custo não foi lido por falta de moeda. Adicione uma coluna de moeda, ou preencha “Moeda dos custos”.",
   },
   rounded_cost: {
-    en: "Line {line} is the first whose cost was rounded, because {currency} has {decimals} decimals.",
-    es: "La línea {line} es la primera cuyo costo se redondeó, porque {currency} tiene {decimals} decimales.",
-    pt: "A linha {line} é a primeira cujo custo foi arredondado, porque {currency} tem {decimals} casas decimais.",
+    en: "Line {line} is the first whose cost was rounded to {decimals} decimals.",
+    es: "La línea {line} es la primera cuyo costo se redondeó a {decimals} decimales.",
+    pt: "A linha {line} é a primeira cujo custo foi arredondado para {decimals} casas decimais.",
   },
   lines_told_apart: {
     en: "The column “{column}” is not read, although it has {values} for “{item}”. Such lines count as the same goods.",
@@ -269,19 +269,19 @@ export const warnings = messages({
   },
   units_converted: {
     en: {
-      one: "The stock of {count} item is converted to the file's unit: “{item}”, to “{unit}”. An undo keeps that. Earlier movements are not converted, and connected systems must now send fractions of the unit, such as grams.",
+      one: "The stock of {count} item is converted to the file's unit: “{item}”, to “{unit}”. An undo keeps that. Past values stay as they are, and connected systems must now send fractions of the unit, such as grams.",
       other:
-        "The stock of {count} items is converted to the file's unit, such as “{item}”, to “{unit}”. An undo keeps that. Earlier movements are not converted, and connected systems must now send fractions of the unit, such as grams.",
+        "The stock of {count} items is converted to the file's unit, such as “{item}”, to “{unit}”. An undo keeps that. Past values stay as they are, and connected systems must now send fractions of the unit, such as grams.",
     },
     es: {
-      one: "El stock de {count} artículo se convierte a la unidad del archivo: “{item}”, a “{unit}”. Deshacer no lo revierte. Los movimientos anteriores no se convierten, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
+      one: "El stock de {count} artículo se convierte a la unidad del archivo: “{item}”, a “{unit}”. Deshacer no lo revierte. Los valores pasados no cambian, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
       other:
-        "El stock de {count} artículos se convierte a la unidad del archivo, como “{item}”, a “{unit}”. Deshacer no lo revierte. Los movimientos anteriores no se convierten, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
+        "El stock de {count} artículos se convierte a la unidad del archivo, como “{item}”, a “{unit}”. Deshacer no lo revierte. Los valores pasados no cambian, y los sistemas conectados ahora deben enviar fracciones de la unidad, como gramos.",
     },
     pt: {
-      one: "O estoque de {count} item é convertido para a unidade do arquivo: “{item}”, para “{unit}”. Desfazer não reverte isso. Os movimentos anteriores não são convertidos, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
+      one: "O estoque de {count} item é convertido para a unidade do arquivo: “{item}”, para “{unit}”. Desfazer não reverte isso. Os valores passados não mudam, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
       other:
-        "O estoque de {count} itens é convertido para a unidade do arquivo, como “{item}”, para “{unit}”. Desfazer não reverte isso. Os movimentos anteriores não são convertidos, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
+        "O estoque de {count} itens é convertido para a unidade do arquivo, como “{item}”, para “{unit}”. Desfazer não reverte isso. Os valores passados não mudam, e os sistemas conectados agora devem enviar frações da unidade, como gramas.",
     },
   },
   similar_new_store: {
