@@ -107,7 +107,7 @@ async function readFollowUps(movement, history) {
       (DAMAGE_CODES.includes(reasonCode ?? "") || reason === RETURNED_UNSELLABLE),
   );
   const shortfall = others.find(
-    ({ kind, qty, transferId }) => (kind === "SHORTFALL" || (kind === "EXPECTED" && qty < 0)) && transferId === movement.transferId,
+    ({ kind, qty, transferId }) => kind === (qty < 0 ? "EXPECTED" : "SHORTFALL") && transferId === movement.transferId,
   );
   const isHandOver = movement.kind === "CONFIRMED" && movement.orderId !== undefined;
   const found = await Promise.all([
