@@ -34,11 +34,13 @@ const WORDINGS = [
   [text.ended, "hold_expired", "hold_released", "hold_confirmed", "stocktake_closed", "already_reversed"],
   [text.exceeds, "exceeds_hold", "exceeds_order", "over_receipt", "over_return"],
   [text.blocked, "stock_blocked"],
+  [text.periodClosed, "period_closed"],
+  [text.periodConflict, "period_conflict"],
   [text.needsUpgrade, "model_version", "unknown_route"],
 ];
 
 /** These do not say what to correct, so a reader of English gets the cluster's message instead. */
-const VAGUE = [text.invalid, text.tooMany, text.outOfRange, text.irreversible, text.forbidden];
+const VAGUE = [text.invalid, text.tooMany, text.outOfRange, text.irreversible, text.forbidden, text.periodConflict];
 const GENERATED_ID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/;
 
 /** @type {Record<string, () => string>} A problem's `cause` tells what its code does not. */

@@ -1,6 +1,8 @@
 // @ts-check
 // The page's language, and its formats of numbers and dates. Both are fixed for one page load.
 
+import { localDate, pageZone } from "./time-zone.js";
+
 export const LANGUAGES = { en: "English", es: "Español", pt: "Português" };
 const CHOICE = "holdfast-language";
 
@@ -88,26 +90,28 @@ export function parseNumber(typed, decimals = 0) {
 }
 
 /** @param {string | number} timestamp */
-export const isToday = (timestamp) => new Date(timestamp).toDateString() === new Date().toDateString();
+export const isToday = (timestamp) => localDate(timestamp) === localDate(Date.now());
 
-/** The Spanish "p. m." is too long for the header, and would double the full stop of a sentence. */
-const TIME = new Intl.DateTimeFormat(locale, { timeStyle: "short", hourCycle: language === "es" ? "h23" : undefined });
 const TODAY = new Intl.RelativeTimeFormat(locale, { numeric: "auto" }).format(0, "day");
 
+/** The Spanish "p. m." is too long for the header, and would double the full stop of a sentence. */
+const hourCycle = language === "es" ? "h23" : undefined;
+
 /** @param {string | number} timestamp */
-export const timeOfDay = (timestamp) => TIME.format(new Date(timestamp));
+export const timeOfDay = (timestamp) =>
+  new Date(timestamp).toLocaleTimeString(locale, { timeStyle: "short", hourCycle, timeZone: pageZone() });
 
 /**
- * A day and time in the device's zone. The month is a word, so that it cannot be taken for the day.
+ * A day and time in the page's zone. The month is a word, so that it cannot be taken for the day.
  * @param {string | number} timestamp
  */
 export const dateTime = (timestamp) => `${day(timestamp)} ${timeOfDay(timestamp)}`;
 
 /** @param {string | number} timestamp */
 export function day(timestamp) {
-  const date = new Date(timestamp);
-  const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
-  return isToday(timestamp) ? TODAY : date.toLocaleDateString(locale, { day: "numeric", month: "short", year });
+  const year = localDate(timestamp).slice(0, 4) === localDate(Date.now()).slice(0, 4) ? undefined : "numeric";
+  if (isToday(timestamp)) return TODAY;
+  return new Date(timestamp).toLocaleDateString(locale, { day: "numeric", month: "short", year, timeZone: pageZone() });
 }
 
 /** @type {(from: string, to: string) => string} Calendar dates, such as `2026-12-31`. */

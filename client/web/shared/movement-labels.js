@@ -103,6 +103,7 @@ export const LABEL_RULES = [
   ]),
   rule({ kind: ["RECEIVED"], receiptKind: ["RETURN"] }, text.returned()),
   rule({ kind: ["RECEIVED"], orderId: true }, text.returned()),
+  rule({ kind: ["SHORTFALL"], sign: [-1] }, text.lossTakenBack()),
   rule({ kind: ["EXPECTED"], sign: [0] }, text.deliveryUpdated()),
   rule({ kind: ["EXPECTED"], sign: [-1] }, text.withdrawn()),
   ...Object.entries(KINDS).map(([kind, [label]]) => rule({ kind: [kind] }, label)),

@@ -1,33 +1,36 @@
 // @ts-check
-// The date of a note that is keyed on a later day. Days are those of the browser's time zone, in which the reports are read too.
+// The date of a note that is keyed on a later day.
 
 import { h } from "./elements.js";
 import { day } from "./locale.js";
 import { text } from "./messages/messages-note-date.js";
+import { addDays, instantOf, localDate } from "./time-zone.js";
 
-/** Noon has the same date in the zones of the chain's other readers. */
 const DEFAULT_TIME = "12:00";
 /** A command on one row writes fewer records than this. */
 const COMMAND_RECORDS = 20;
 const PAGE_SIZE = 1000;
 
-/** @type {(nowMs: number, daysAgo?: number) => string} As `2026-12-31`. */
-function localDay(nowMs, daysAgo = 0) {
-  const now = new Date(nowMs);
-  return new Date(Date.UTC(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo)).toISOString().slice(0, 10);
+/** @type {(time: Date, date: string, zone: string) => Date} The time on that day of the zone that is nearest to `time`. */
+function withinDay(time, date, zone) {
+  const [first, last] = ["00:00:00", "23:59:59"].map((clock) => instantOf(`${date}T${clock}`, zone));
+  return time < first ? first : time > last ? last : time;
 }
 
 /**
- * Reads the values of a date and a time field. Today, and an empty date, have no `occurredAt`.
- * @type {(date: string, time: string, nowMs: number, maxDays: number) => { occurredAt?: string, error?: string }}
+ * Reads the values of a date and a time field. Today, and an empty date, have no `occurredAt`. A phone reads the time in its own zone, so
+ * it passes the chain's as `booksZone`, in which the note must keep its date.
+ * @type {(date: string, time: string, nowMs: number, maxDays: number, booksZone?: string) => { occurredAt?: string, error?: string }}
  */
-export function noteTime(date, time, nowMs, maxDays) {
-  const today = localDay(nowMs);
+export function noteTime(date, time, nowMs, maxDays, booksZone) {
+  const today = localDate(nowMs);
   if (date === "" || date === today) return {};
   // A date field takes years of up to six digits.
   if (date.length > today.length || date > today) return { error: text.future() };
-  if (date < localDay(nowMs, maxDays)) return { error: text.tooOld({ days: maxDays }) };
-  return time ? { occurredAt: new Date(`${date}T${time}`).toISOString() } : { error: text.incomplete() };
+  if (date < addDays(today, -maxDays)) return { error: text.tooOld({ days: maxDays }) };
+  if (!time) return { error: text.incomplete() };
+  const stated = instantOf(`${date}T${time}`);
+  return { occurredAt: (booksZone ? withinDay(stated, date, booksZone) : stated).toISOString() };
 }
 
 /** @typedef {{ shippedAt?: string | null }} Shipped The line of a transfer whose transit an entry ends. */
@@ -38,19 +41,19 @@ export function noteTime(date, time, nowMs, maxDays) {
  */
 export function afterShipment(entered, { shippedAt } = {}) {
   if (!entered.occurredAt || !shippedAt || Date.parse(entered.occurredAt) >= Date.parse(shippedAt)) return entered;
-  const isSameDay = localDay(Date.parse(entered.occurredAt)) === localDay(Date.parse(shippedAt));
+  const isSameDay = localDate(entered.occurredAt) === localDate(shippedAt);
   return isSameDay ? { occurredAt: shippedAt } : { error: text.beforeShipment({ day: day(shippedAt) }) };
 }
 
 /**
  * The two inputs, which each page lays out in its own way. `read` changes only when they do, so a retry after midnight is the same.
- * @type {(nowMs: () => number, maxDays: number) =>
+ * @type {(nowMs: () => number, maxDays: number, booksZone?: string) =>
  *   { date: HTMLInputElement, time: HTMLInputElement, read: (line?: Shipped) => ReturnType<typeof noteTime>, isEarlier: () => boolean }}
  */
-export function noteDateInputs(nowMs, maxDays) {
+export function noteDateInputs(nowMs, maxDays, booksZone) {
   const date = h("input", { type: "date", name: "note-date", autocomplete: "off" });
   const time = h("input", { type: "time", name: "note-time", value: DEFAULT_TIME, autocomplete: "off" });
-  const setRange = () => Object.assign(date, { min: localDay(nowMs(), maxDays), max: localDay(nowMs()) });
+  const setRange = () => Object.assign(date, { min: addDays(localDate(nowMs()), -maxDays), max: localDate(nowMs()) });
   setRange();
   date.addEventListener("focus", setRange);
   let last = { typed: "", result: {} };
@@ -58,7 +61,7 @@ export function noteDateInputs(nowMs, maxDays) {
   function read(line) {
     if (date.validity.badInput) return { error: text.incomplete() };
     const typed = `${date.value} ${time.value}`;
-    if (typed !== last.typed) last = { typed, result: noteTime(date.value, time.value, nowMs(), maxDays) };
+    if (typed !== last.typed) last = { typed, result: noteTime(date.value, time.value, nowMs(), maxDays, booksZone) };
     return afterShipment(last.result, line);
   }
   return { date, time, read, isEarlier: () => date.value !== "" && date.value < date.max };

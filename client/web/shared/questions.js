@@ -5,6 +5,7 @@
 import { dateTime } from "./locale.js";
 import { text } from "./messages/messages-questions.js";
 import { spellingKey } from "./spelling.js";
+import { localDate } from "./time-zone.js";
 
 /**
  * @typedef {{ seq: number, at: string, kind: string, qty: number, onHand: number, reference?: string | null, orderId?: string | null,
@@ -94,7 +95,7 @@ export function lastCountMs(history) {
 function dateQuestions({ kind, qty, occurredAt, isFact }, { history, onHand, amount }) {
   const countedMs = lastCountMs(history);
   if (occurredAt && countedMs >= Date.parse(occurredAt)) return [text.countedSince({ when: dateTime(countedMs) })];
-  const isCountedThatDay = occurredAt ? new Date(countedMs).toDateString() === new Date(occurredAt).toDateString() : false;
+  const isCountedThatDay = occurredAt && Number.isFinite(countedMs) ? localDate(countedMs) === localDate(occurredAt) : false;
   const isBelowZero = Boolean(occurredAt || isFact) && (kind === "loss" || kind === "shipment") && qty > onHand;
   return [isCountedThatDay && text.countedThatDay({ when: dateTime(countedMs) }), isBelowZero && text.belowZero({ qty: amount(onHand) })];
 }

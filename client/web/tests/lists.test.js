@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import process from "node:process";
 import { test } from "node:test";
 import { criteriaOf, isWithin, parametersOf, periodOf, sorted } from "../office/lists/list-criteria.js";
+import { setPageZone } from "../shared/time-zone.js";
 
-process.env.TZ = "Europe/Madrid";
+setPageZone("Europe/Madrid");
 
 const itself = (value) => value;
 

@@ -1,18 +1,18 @@
 import "./support/language.js";
 import assert from "node:assert/strict";
-import { env } from "node:process";
 import { test } from "node:test";
 import { receipt } from "../office/screens/goods/transfer-commands.js";
 import { afterShipment, countedRemark, noteTime } from "../shared/note-date.js";
+import { instantOf, setPageZone } from "../shared/time-zone.js";
 
-test("a note of 31 December is December's in the browser's time zone, and today has no date", () => {
+test("a note of 31 December is December's in the page's time zone, and today has no date", () => {
   for (const [zone, occurredAt] of [
     ["Pacific/Auckland", "2026-12-30T23:00:00.000Z"],
     ["America/Mexico_City", "2026-12-31T18:00:00.000Z"],
   ]) {
-    env.TZ = zone;
+    setPageZone(zone);
     for (const now of ["2027-01-01T00:01", "2027-01-01T23:59"]) {
-      const read = (date, time = "12:00") => noteTime(date, time, Date.parse(now), 28);
+      const read = (date, time = "12:00") => noteTime(date, time, instantOf(now).getTime(), 28);
       assert.deepEqual([read("2026-12-31"), read("2027-01-01"), read("")], [{ occurredAt }, {}, {}]);
       for (const date of ["2027-01-02", "20261-12-31"]) assert.match(read(date).error, /future/);
       for (const date of ["2026-12-03", "0026-12-31"]) assert.match(read(date).error, /at most 28 days/);
@@ -22,8 +22,14 @@ test("a note of 31 December is December's in the browser's time zone, and today 
   }
 });
 
+test("a phone's note keeps its date in the chain's time zone", () => {
+  setPageZone("Atlantic/Canary");
+  const read = (time) => noteTime("2026-12-31", time, Date.parse("2027-01-02T12:00Z"), 28, "Europe/Madrid").occurredAt;
+  assert.deepEqual(["12:00", "23:30"].map(read), ["2026-12-31T12:00:00.000Z", "2026-12-31T22:59:59.000Z"]);
+});
+
 test("a transit cannot end on a day before its shipment, and on that day it ends no earlier than the shipment", () => {
-  const at = (date, hour) => new Date(2027, 0, date, hour).toISOString();
+  const at = (date, hour) => instantOf(`2027-01-0${date}T${hour}:00`).toISOString();
   const line = { shippedAt: at(5, 15) };
   assert.match(afterShipment({ occurredAt: at(4, 23) }, line).error, /before the shipment/);
   assert.deepEqual(afterShipment({ occurredAt: at(5, 12) }, line), { occurredAt: line.shippedAt });

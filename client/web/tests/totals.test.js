@@ -11,10 +11,16 @@ test("a total keeps currencies and units apart", () => {
   const counts = { items: 2, itemsWithoutCost: 1, negativeItems: 0 };
   const total = sumOfStock([
     { ...counts, value: [value(500, "GBP")], onHand: [{ unit: { ...KG, name: "KG" }, qty: 250 }] },
-    { ...counts, value: [value(100), value(-200, "GBP")], onHand: [{ qty: 3 }, { unit: KG, qty: 1500 }] },
+    {
+      ...counts,
+      value: [value(100), value(-200, "GBP")],
+      negativeValue: [value(-200, "GBP")],
+      onHand: [{ qty: 3 }, { unit: KG, qty: 1500 }],
+    },
   ]);
   assert.deepEqual(total, {
     value: [value(100), value(300, "GBP")],
+    negativeValue: [value(-200, "GBP")],
     onHand: [
       { unit: undefined, qty: 3 },
       { unit: KG, qty: 1750 },

@@ -10,9 +10,11 @@ import { text as viewText } from "../../shared/messages/messages-view.js";
 import { url } from "../../shared/navigation.js";
 import { translateScannerKeys } from "../../shared/scanner-keys.js";
 import { toast } from "../../shared/store-toast.js";
+import { pageZone } from "../../shared/time-zone.js";
 import { signOut } from "../data/credential.js";
 import { storeName } from "../data/stores.js";
 import { may, seesChain, viewer } from "../data/viewer.js";
+import { text as trading } from "../messages/messages-office-trading.js";
 import { text } from "../messages/messages-office.js";
 import { text as setup } from "../messages/setup/messages-office-settings.js";
 import { clusterViewLink, storeViewLink } from "../parts/store-view-link.js";
@@ -99,16 +101,18 @@ function searchBox() {
 function viewerMenu() {
   const theme = h("button", { type: "button", class: "s-secondary" });
   startTheme(theme);
-  const rights = h("small");
-  // The stores' names are read after the frame is drawn.
+  const [rights, zone] = [h("small"), h("small")];
+  // The stores' names and the time zone are read after the frame is drawn.
   function showRights() {
     const stores = viewer.stores?.map(storeName).join(", ") ?? text.allStores();
     rights.textContent = viewer.name === null ? text.securityOff() : `${rolesText(viewer)} · ${stores}`;
+    zone.textContent = trading.timesIn({ zone: pageZone() });
   }
   const menu = h(
     "div",
     { class: "o-menu", id: "viewer-menu", popover: "auto", onbeforetoggle: showRights },
     rights,
+    zone,
     storeViewLink(),
     clusterViewLink(),
     languageSwitch(),

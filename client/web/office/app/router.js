@@ -4,13 +4,17 @@
 import { button, emptyState } from "../../shared/components.js";
 import { h } from "../../shared/elements.js";
 import { matchPath, startNavigation, url, visit } from "../../shared/navigation.js";
+import { pageZone } from "../../shared/time-zone.js";
 import { RequestError } from "../../shared/transport.js";
 import { forgetItems } from "../data/catalog.js";
+import { chainZone, loadChainZone } from "../data/chain-zone.js";
 import { SessionError } from "../data/credential.js";
 import { failureText } from "../data/failures.js";
 import { loadOffSale } from "../data/off-sale.js";
 import { loadStoreNames } from "../data/stores.js";
+import { text as month } from "../messages/messages-office-month.js";
 import { text } from "../messages/messages-office.js";
+import { banner } from "../parts/layout.js";
 
 /**
  * @typedef {object} Place
@@ -81,10 +85,13 @@ async function load(signal) {
     for (const [pattern, screen] of routes) {
       const [ids, query] = [matchPath(pattern, location.pathname), new URLSearchParams(location.search)];
       if (!ids) continue;
-      await Promise.all([loadOffSale(signal), loadStoreNames()]);
+      await Promise.all([loadOffSale(signal), loadStoreNames(), loadChainZone()]);
       // A screen that starts after the viewer has left could not hear of it.
       if (signal.aborted) break;
-      return await screen({ ids, query, signal });
+      const page = await screen({ ids, query, signal });
+      const zone = chainZone();
+      if (zone && zone !== pageZone()) page.content.unshift(banner("bad", month.zoneUnknown({ zone })));
+      return page;
     }
     return problemPage(text.notFound(), text.notFoundHint());
   } catch (error) {

@@ -24,6 +24,13 @@ export function isReportable(today, from, to) {
 }
 
 /**
+ * The closed periods that have one of these days. The first has no `from`.
+ * @type {<P extends { from?: string | null, through: string, status: string }>(periods: P[], days: { from: string, to: string }) => P[]}
+ */
+export const overlapping = (periods, { from, to }) =>
+  periods.filter((period) => period.status === "CLOSED" && from <= period.through && (period.from ?? "") <= to);
+
+/**
  * Takes opening stock out of `corrected`, and cancelled transfers out of `transferredIn`.
  * @param {Figures} figures
  */
@@ -35,8 +42,10 @@ export const separated = (figures) => ({
 
 /** The lines between the opening and the closing value of the stores, in the order of a statement. */
 export const STORE_CHANGES = /** @type {const} */ ([
+  "earlierPeriods",
   "openingStock",
   "received",
+  "priceVariance",
   "toSupplier",
   "sold",
   "returned",
@@ -50,9 +59,9 @@ export const STORE_CHANGES = /** @type {const} */ ([
 ]);
 
 /** The same for the goods in transit. */
-export const TRANSIT_CHANGES = /** @type {const} */ (["netShipped", "lostInTransit", "inTransitRevaluation"]);
+export const TRANSIT_CHANGES = /** @type {const} */ (["inTransitEarlierPeriods", "netShipped", "lostInTransit", "inTransitRevaluation"]);
 
-const BALANCES = /** @type {const} */ (["opening", "closing", "inTransitOpening", "inTransitClosing"]);
+const BALANCES = /** @type {const} */ (["opening", "closing", "negativeClosing", "inTransitOpening", "inTransitClosing"]);
 
 /** @typedef {(typeof STORE_CHANGES | typeof TRANSIT_CHANGES | typeof BALANCES)[number]} Line */
 /** @typedef {Record<Line, number>} Statement In minor units. Goods that leave are negative. */
@@ -61,13 +70,15 @@ const BALANCES = /** @type {const} */ (["opening", "closing", "inTransitOpening"
 const statementOf = (value) => ({
   ...value,
   ...separated(value),
+  priceVariance: -value.priceVariance,
   toSupplier: -value.toSupplier,
   sold: -value.sold,
   lost: -value.lost,
   transferredOut: -value.transferredOut,
   lostInTransit: -value.lostInTransit,
   // Goods in transit belong to their destination, so the shipments of the listed stores give this only for the whole chain.
-  netShipped: value.inTransitClosing - value.inTransitOpening - value.inTransitRevaluation + value.lostInTransit,
+  netShipped:
+    value.inTransitClosing - value.inTransitOpening - value.inTransitEarlierPeriods - value.inTransitRevaluation + value.lostInTransit,
 });
 
 /** @type {(values: PeriodValue[], currency: string) => Statement} */

@@ -32,6 +32,7 @@ export function sumOfStock(parts) {
   const count = (name) => parts.reduce((sum, part) => sum + part[name], 0);
   return {
     value: sumByCurrency(parts.flatMap(({ value }) => value)),
+    negativeValue: sumByCurrency(parts.flatMap(({ negativeValue }) => negativeValue ?? [])),
     onHand: sumByUnit(parts.flatMap(({ onHand }) => onHand)),
     items: count("items"),
     itemsWithoutCost: count("itemsWithoutCost"),

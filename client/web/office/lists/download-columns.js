@@ -33,9 +33,9 @@ const labelled = (field, labels) => Object.entries(labels).map(([value, label]) 
 
 const itemColumns = () => [plain(text.itemId(), "itemId"), plain(text.name(), "item.name"), plain(text.unit(), "item.unit.name")];
 
-/** @type {(title: string, field: string, currencyTitle?: string) => DownloadColumn[]} */
-const costColumns = (title, field, currencyTitle = `${title}: ${text.currency()}`) =>
-  seesCosts() ? [money(title, field), plain(currencyTitle, `${field}.currency`)] : [];
+/** @type {(title: string, field: string) => DownloadColumn[]} */
+const costColumns = (title, field) =>
+  seesCosts() ? [money(title, field), plain(`${title}: ${text.currency()}`, `${field}.currency`)] : [];
 
 export const catalogColumns = () => [
   plain(text.itemId(), "itemId"),
@@ -45,7 +45,7 @@ export const catalogColumns = () => [
   plain(text.category(), "category"),
   plain(text.supplier(), "supplier"),
   plain(catalog.attributes(), "attributeList"),
-  ...costColumns(catalog.cost(), "cost", text.currency()),
+  ...(seesCosts() ? [money(catalog.cost(), "exactCost", "cost"), plain(text.currency(), "cost.currency")] : []),
   plain(text.saleStopped(), "stopSale.reason"),
   plain("baseline", "baseline"),
 ];

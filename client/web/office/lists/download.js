@@ -4,11 +4,11 @@
 import { h } from "../../shared/elements.js";
 import { matchPath, url } from "../../shared/navigation.js";
 import { notify } from "../../shared/store-toast.js";
+import { instantOf, localDate, localTime } from "../../shared/time-zone.js";
 import { failureText } from "../data/failures.js";
 import { runJob } from "../data/jobs.js";
 import { settings } from "../data/viewer.js";
 import { text } from "../messages/messages-office-lists.js";
-import { localTime } from "../parts/fields.js";
 import { action } from "../parts/layout.js";
 import { plain } from "./download-columns.js";
 import { routeOf } from "./list-routes.js";
@@ -25,8 +25,9 @@ const XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 function cell(value) {
   if (!(value instanceof Date)) return value || value === 0 ? value : null;
   // A workbook's calendar has no other years, and cannot say which hour is meant when the clocks go back.
-  const isRepeated = value.getTime() - Date.parse(localTime(value)) >= 1000;
-  return value.getFullYear() >= 1900 && value.getFullYear() <= 9999 && !isRepeated ? { local: localTime(value) } : value.toISOString();
+  const local = localTime(value);
+  const isRepeated = value.getTime() - instantOf(local).getTime() >= 1000;
+  return /^(19|[2-9]\d)\d\d-/.test(local) && !isRepeated ? { local } : value.toISOString();
 }
 
 /** @type {<T>(list: List<T>, selection: Selection<T>) => object | undefined} For a list that the job can read by itself. */
@@ -43,7 +44,7 @@ function describeList({ baselinesOf }, { endpoints }) {
     };
   });
   const columns = [...route.columns(endpoints[0].filters), ...(baselinesOf ? [plain("baseline", "baseline")] : [])];
-  return { list: { sources, columns, baselinesOf: baselinesOf || null, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone } };
+  return { list: { sources, columns, baselinesOf: baselinesOf || null } };
 }
 
 /** @type {<T>(list: List<T>, records: T[]) => object} For records that the page has computed or searched. */
@@ -87,7 +88,7 @@ export function downloadButton(list, currentSelection) {
     const onProgress = (/** @type {{ done: number }} */ { done }) => (element.textContent = text.readingRows({ count: done }));
     const { workbook, maxRows } = await runJob("download", { file: "list.json.gz" }, { file: await gzipped(description), onProgress });
     if (maxRows) throw new Error(text.tooManyRows({ most: maxRows }));
-    const subject = list.subject?.() ?? [list.baselinesOf, localTime(new Date()).slice(0, 10)];
+    const subject = list.subject?.() ?? [list.baselinesOf, localDate(Date.now())];
     save([list.name, ...subject].filter(Boolean).join("-"), workbook);
   }
   return element;

@@ -1,8 +1,10 @@
 // @ts-check
 // What a viewer asks of a list: words, days and an order, and how records compare with them.
 
+import { addDays, instantOf } from "../../shared/time-zone.js";
+
 /**
- * `from` and `to` are days in the viewer's zone, both included. `sort` is a column's position from 1, negative for descending, or 0.
+ * `from` and `to` are days in the chain's zone, both included. `sort` is a column's position from 1, negative for descending, or 0.
  * @typedef {{ q: string, from: string, to: string, sort: number }} Criteria
  * @typedef {string | number | Date | null | undefined} Value
  */
@@ -27,8 +29,8 @@ export const parametersOf = (list, criteria) =>
 
 /** @type {(criteria: Criteria) => { since?: Date, until?: Date }} `until` is the first instant after the period. */
 export function periodOf({ from, to }) {
-  const since = from ? new Date(`${from}T00:00:00`) : undefined;
-  const until = to ? new Date(`${to}T24:00:00`) : undefined;
+  const since = from ? instantOf(`${from}T00:00`) : undefined;
+  const until = to ? instantOf(`${addDays(to, 1)}T00:00`) : undefined;
   // A period that ends before it starts is empty.
   return { since, until: since && until && until < since ? since : until };
 }

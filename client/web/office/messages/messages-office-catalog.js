@@ -108,9 +108,9 @@ export const text = messages({
     pt: "Os dois itens registraram a mesma mercadoria.",
   },
   mergeChangesCosts: {
-    en: "The costs differ. Both items will be valued at the costs of the item to keep, also in past months.",
-    es: "Los costos son distintos. Los dos artículos se valorarán con los del artículo que se conserva, también en los meses anteriores.",
-    pt: "Os custos são diferentes. Os dois itens serão avaliados pelos custos do item que fica, inclusive nos meses anteriores.",
+    en: "The costs differ. From now on, both items are valued at the cost of the item to keep, and the difference is today's revaluation.",
+    es: "Los costos son distintos. Desde ahora, los dos artículos se valoran con el del artículo que se conserva, y la diferencia es una revaluación de hoy.",
+    pt: "Os custos são diferentes. A partir de agora, os dois itens são avaliados pelo custo do item que fica, e a diferença é uma reavaliação de hoje.",
   },
   mergeIsFinal: {
     en: "A merge cannot be undone.",
@@ -216,12 +216,26 @@ export const text = messages({
   },
   cost: { en: "Cost", es: "Costo", pt: "Custo" },
   costOfPiece: { en: "Cost of a piece", es: "Costo por unidad", pt: "Custo por unidade" },
+  costPer: { en: "Per quantity", es: "Por cantidad", pt: "Por quantidade" },
+  per: { en: "per", es: "por", pt: "por" },
+  costPerHint: {
+    en: "Optional: 24 if the amount buys 24.",
+    es: "Opcional: 24 si el importe compra 24.",
+    pt: "Opcional: 24 se o valor compra 24.",
+  },
+  invoiceCost: { en: "Invoice cost", es: "Costo de factura", pt: "Custo da nota fiscal" },
+  invoiceCostHint: {
+    en: "Optional. If empty, the order's cost applies, or else the item's.",
+    es: "Opcional. Si está vacío, rige el costo del pedido o, si no tiene, el del artículo.",
+    pt: "Opcional. Se ficar vazio, vale o custo do pedido ou, na falta dele, o do item.",
+  },
+  orderedAt: { en: "If empty, as ordered: {cost}", es: "Si está vacío, el del pedido: {cost}", pt: "Se vazio, o do pedido: {cost}" },
   costHistory: { en: "Cost history", es: "Historial de costos", pt: "Histórico de custos" },
   costFrom: { en: "Cost applies from", es: "El costo rige desde", pt: "O custo vale desde" },
   costFromHint: {
-    en: "If empty, it applies from now. With a date, the cost replaces any later ones, and reports change from that day on.",
-    es: "Déjelo vacío para que rija desde ahora. Con una fecha, el costo reemplaza los posteriores y los informes cambian desde ese día.",
-    pt: "Deixe vazio para valer a partir de agora. Com uma data, o custo substitui os posteriores e os relatórios mudam a partir desse dia.",
+    en: "If empty, it applies from now. With a date, it applies until the item's next cost, and reports change for those days.",
+    es: "Déjelo vacío para que rija desde ahora. Con una fecha, rige hasta el siguiente costo del artículo, y cambian los informes de esos días.",
+    pt: "Deixe vazio para valer a partir de agora. Com uma data, vale até o próximo custo do item, e os relatórios desses dias mudam.",
   },
   badCostFrom: {
     en: "Enter today or an earlier date.",

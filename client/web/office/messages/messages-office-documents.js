@@ -59,6 +59,11 @@ export const text = messages({
     es: "Lo que falta salió de la otra tienda, así que se registra como pérdida.",
     pt: "O que falta saiu da outra loja, então é registrado como perda.",
   },
+  costStays: {
+    en: "The cost of {item} can be changed, but not removed.",
+    es: "El costo de {item} se puede cambiar, pero no quitar.",
+    pt: "O custo de {item} pode ser alterado, mas não removido.",
+  },
   restClosed: { en: "The rest was closed.", es: "Se cerró lo pendiente.", pt: "O restante foi encerrado." },
   amend: { en: "Amend", es: "Modificar", pt: "Alterar" },
   amendExplained: {

@@ -84,6 +84,16 @@ export const text = messages({
     es: "Dar a los artículos pesados la unidad de sus líneas",
     pt: "Dar aos itens pesados a unidade das suas linhas",
   },
+  replaceLaterCosts: {
+    en: "Replace costs that have later dates",
+    es: "Reemplazar los costos con fecha posterior",
+    pt: "Substituir os custos com data posterior",
+  },
+  replaceLaterCostsHint: {
+    en: "Otherwise a cost with a date applies only until the item's next cost.",
+    es: "Si no, un costo con fecha solo rige hasta el siguiente costo del artículo.",
+    pt: "Caso contrário, um custo com data só vale até o próximo custo do item.",
+  },
   dropDuplicates: {
     en: "Keep only one of identical lines",
     es: "Conservar solo una de las líneas idénticas",
@@ -315,6 +325,7 @@ export const text = messages({
   field_attributes: { en: "Attributes", es: "Atributos", pt: "Atributos" },
   field_costHistory: { en: "Earlier costs", es: "Costos anteriores", pt: "Custos anteriores" },
   field_cost: { en: "Cost", es: "Costo", pt: "Custo" },
+  field_costPer: { en: "Units that the cost buys", es: "Unidades que cubre el costo", pt: "Unidades que o custo cobre" },
   field_currency: { en: "Currency", es: "Moneda", pt: "Moeda" },
   field_stopSale: { en: "Stop-sale", es: "Venta detenida", pt: "Venda suspensa" },
   noCatalog: {
@@ -428,6 +439,11 @@ export const text = messages({
     en: { one: "This replaces {count} cost that has a later date.", other: "This replaces {count} costs that have later dates." },
     es: { one: "Esto reemplaza {count} costo con fecha posterior.", other: "Esto reemplaza {count} costos con fecha posterior." },
     pt: { one: "Isto substitui {count} custo com data posterior.", other: "Isto substitui {count} custos com data posterior." },
+  },
+  costUntil: {
+    en: "The next cost starts on {day}, and stays.",
+    es: "El siguiente costo empieza el {day} y se conserva.",
+    pt: "O próximo custo começa em {day} e é mantido.",
   },
   stopsSales: {
     en: { one: "This stops the sale of {count} item in every store.", other: "This stops the sale of {count} items in every store." },

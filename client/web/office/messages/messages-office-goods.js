@@ -100,6 +100,22 @@ export const text = messages({
     es: "Lo que falta ({amount}) no llegará. La mercadería que envió otra tienda se registra como perdida.",
     pt: "O que falta ({amount}) não vai chegar. A mercadoria enviada por outra loja é registrada como perdida.",
   },
+  turnedUp: { en: "The goods turned up", es: "La mercadería apareció", pt: "A mercadoria apareceu" },
+  turnedUpExplained: {
+    en: "Booked as lost: {amount}. What you receive now joins the stock, and its loss is taken back.",
+    es: "Registrado como pérdida: {amount}. Lo que reciba ahora entra en las existencias, y su pérdida se anula.",
+    pt: "Registrado como perda: {amount}. O que você receber agora entra no estoque, e a sua perda é estornada.",
+  },
+  moreThanLost: {
+    en: "Enter at most what was lost: {amount}.",
+    es: "Ingrese como máximo lo que se perdió: {amount}.",
+    pt: "Digite no máximo o que foi perdido: {amount}.",
+  },
+  lossTakenBack: {
+    en: "The goods were received, and their loss was taken back.",
+    es: "Se recibió la mercadería y se anuló su pérdida.",
+    pt: "A mercadoria foi recebida e a sua perda foi estornada.",
+  },
   cancelDelivery: {
     en: "The store will no longer expect these goods.",
     es: "La tienda ya no esperará esta mercadería.",

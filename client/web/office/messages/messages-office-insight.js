@@ -270,11 +270,6 @@ export const text = messages({
     es: "Ningún artículo tuvo stock ni movimientos en estos días.",
     pt: "Nenhum item teve estoque nem movimentos nestes dias.",
   },
-  trimmedIntoOpening: {
-    en: "The history before {time} has been archived, so earlier movements are part of the opening balances.",
-    es: "El historial anterior a {time} está archivado, así que los movimientos previos forman parte de los saldos iniciales.",
-    pt: "O histórico anterior a {time} foi arquivado, então os movimentos anteriores fazem parte dos saldos iniciais.",
-  },
   otherChanges: { en: "Other", es: "Otros", pt: "Outros" },
   closingAtCost: { en: "Closing, at cost", es: "Saldo final, al costo", pt: "Saldo final, a preço de custo" },
   requestsTransfers: {

@@ -40,9 +40,9 @@ export const text = messages({
     pt: "Se ficar vazio, até você reabri-la.",
   },
   timesIn: {
-    en: "The times are in your time zone, {zone}.",
-    es: "Las horas usan su zona horaria, {zone}.",
-    pt: "Os horários usam o seu fuso, {zone}.",
+    en: "Times are in the chain's time zone, {zone}.",
+    es: "Las horas usan la zona horaria de la cadena, {zone}.",
+    pt: "Os horários usam o fuso da rede, {zone}.",
   },
   endsBeforeStart: {
     en: "The pause must end after it begins.",

@@ -3,6 +3,7 @@
 
 import { h } from "../../shared/elements.js";
 import { number, parseNumber } from "../../shared/locale.js";
+import { instantOf } from "../../shared/time-zone.js";
 import { filterBy } from "../app/router.js";
 import { categoryNames, decimalsOf, unitOf } from "../data/catalog.js";
 import { PAGE_SIZE } from "../data/client.js";
@@ -79,14 +80,11 @@ export function quantityInput(item, qty, label) {
   return { element: h("span", { class: "o-quantity" }, control, unitOf(item)?.name), control, read, set };
 }
 
-/** @param {Date} date As `2026-11-24T09:30:00`, in the viewer's zone. */
-export const localTime = (date) => new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
-
 /**
- * Goods are due by the end of the working day, which is the same date in nearby zones.
+ * Goods are due by the end of the working day.
  * @type {(control: HTMLInputElement) => string | undefined}
  */
-export const endOfDay = (control) => (control.value ? new Date(`${control.value}T18:00:00`).toISOString() : undefined);
+export const endOfDay = (control) => (control.value ? instantOf(`${control.value}T18:00:00`).toISOString() : undefined);
 
 /**
  * A choice of store. A large chain gets a text field with suggestions.

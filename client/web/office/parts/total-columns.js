@@ -3,6 +3,7 @@
 
 import { amountIn } from "../../shared/amounts.js";
 import { h } from "../../shared/elements.js";
+import { costText, minorOfOne } from "../data/costs.js";
 import { sumByCurrency, sumByUnit, unitKey } from "../data/totals.js";
 import { text } from "../messages/messages-office.js";
 import { inMajorUnits, money } from "./money.js";
@@ -44,6 +45,24 @@ export const valueColumns = (title, valueOf, currencyTitle = `${title}: ${text.c
   },
   { title: currencyTitle, value: (record) => valueOf(record)?.currency, isHidden: true },
 ];
+
+/**
+ * The same for the exact cost of one piece or unit.
+ * @template T
+ * @param {string} title
+ * @param {(record: T) => import("../data/costs.js").ItemCost | null} costOf
+ * @param {string} [currencyTitle]
+ * @returns {import("./table.js").Column<T>[]}
+ */
+export function costColumns(title, costOf, currencyTitle) {
+  /** @param {T} record */
+  function ofOne(record) {
+    const cost = costOf(record);
+    return cost && { amountMinor: minorOfOne(cost), currency: cost.currency };
+  }
+  const [amount, currency] = valueColumns(title, ofOne, currencyTitle);
+  return [{ ...amount, show: (record) => costText(costOf(record)) ?? "–" }, currency];
+}
 
 /**
  * One column on the screen. A download has one for each currency of `records`.

@@ -90,6 +90,16 @@ export const text = messages({
     pt: "A loja está pausada e não aceita novos pedidos.",
   },
   storeClosed: { en: "The store is closed.", es: "La tienda está cerrada.", pt: "A loja está fechada." },
+  periodClosed: {
+    en: "This would change a closed period. Use a date after the last close, or ask an administrator to reopen the period.",
+    es: "Esto cambiaría un período cerrado. Use una fecha posterior al último cierre, o pida a un administrador que reabra el período.",
+    pt: "Isto alteraria um período fechado. Use uma data posterior ao último fechamento, ou peça a um administrador que reabra o período.",
+  },
+  periodConflict: {
+    en: "The period cannot be closed or reopened now. The chain needs a time zone, the last day must have ended, and no other close may be running. Reload the page to see the latest periods.",
+    es: "El período no se puede cerrar ni reabrir ahora. La cadena necesita una zona horaria, el último día debe haber terminado y no puede haber otro cierre en curso. Recargue la página para ver los períodos actuales.",
+    pt: "O período não pode ser fechado nem reaberto agora. A rede precisa de um fuso horário, o último dia deve ter terminado e não pode haver outro fechamento em andamento. Recarregue a página para ver os períodos atuais.",
+  },
   unknownStore: {
     en: "This store is not known. Check its id, or have it added in the back office.",
     es: "Esta tienda no existe. Revise su ID, o pida que la agreguen en la administración.",

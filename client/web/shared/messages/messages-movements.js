@@ -21,6 +21,7 @@ export const text = messages({
   transferReceived: { en: "Transfer received", es: "Transferencia recibida", pt: "Transferência recebida" },
   transferCancelled: { en: "Transfer cancelled", es: "Transferencia cancelada", pt: "Transferência cancelada" },
   shortfall: { en: "Did not arrive", es: "No llegó", pt: "Não chegou" },
+  lossTakenBack: { en: "Turned up, loss taken back", es: "Apareció, pérdida anulada", pt: "Apareceu, perda estornada" },
   policy: { en: "Settings changed", es: "Configuración modificada", pt: "Configuração alterada" },
   retired: { en: "Taken off sale", es: "Retirado de la venta", pt: "Retirado de venda" },
   reactivated: { en: "Put back on sale", es: "De nuevo a la venta", pt: "De volta à venda" },

@@ -49,7 +49,7 @@ function indexed() {
 
 /** @param {import("./store-api.js").CatalogItem} entry */
 export function putCatalogItem(entry) {
-  const item = { ...entry, cost: undefined, costHistory: undefined };
+  const item = { ...entry, cost: undefined, exactCost: undefined, costHistory: undefined };
   if (isFollowed(item.itemId) || JSON.stringify(copy.catalog.items.get(item.itemId)) === JSON.stringify(item)) return;
   copy.catalog = { ...copy.catalog, items: copy.catalog.items.set(item.itemId, item) };
   changed("catalog");

@@ -42,7 +42,10 @@ export const copy = {
   catalog: { digest: "", items: new Map() },
   /** @type {Map<string, import("./store-api.js").CatalogItem>} The entries of stopped items, aliases and kits that have no row here. */
   stopped: new Map(),
-  /** @type {{ stores?: import("./store-api.js").StoreEntry[], readAt: number }} The stores are absent until they have been read. */
+  /**
+   * The stores are absent until they have been read, and the chain's time zone until it has been set.
+   * @type {{ stores?: import("./store-api.js").StoreEntry[], timeZone?: string, readAt: number }}
+   */
   directory: { readAt: 0 },
   /** @type {import("./store-day-counts.js").DayCounts | null} */
   counts: null,

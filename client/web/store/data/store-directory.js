@@ -1,15 +1,21 @@
 // @ts-check
-// The chain's stores and their states. The copy keeps them, so that staff can choose a destination without a connection.
+// The chain's stores, their states and its time zone. The copy keeps them, so that staff can choose a destination and date a note offline.
 
+import { isKnownZone } from "../../shared/time-zone.js";
 import { list } from "./store-api.js";
 import { nodeTimeMs } from "./store-clock.js";
+import { request } from "./store-connection.js";
 import { changed, copy } from "./store-copy.js";
 
 /** @typedef {import("./store-api.js").StoreEntry} StoreEntry */
 
 export async function readDirectory() {
-  const { items } = await list("/store-directory", "stores", {}, Infinity);
-  copy.directory = { stores: items, readAt: nodeTimeMs() };
+  const [{ items }, { timeZone }] = await Promise.all([
+    list("/store-directory", "stores", {}, Infinity),
+    // The stores are needed even if the zone cannot be read.
+    request("/time-zone").catch(() => copy.directory),
+  ]);
+  copy.directory = { stores: items, timeZone: timeZone && isKnownZone(timeZone) ? timeZone : undefined, readAt: nodeTimeMs() };
   changed("directory");
 }
 

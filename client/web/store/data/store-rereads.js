@@ -47,7 +47,7 @@ async function readStopped() {
   for (let at = 0; at < wanted.length; at += ITEMS_PER_READ) {
     const query = new URLSearchParams(wanted.slice(at, at + ITEMS_PER_READ).map((item) => ["itemId", item]));
     for (const entry of (await request(`/catalog?${query}`)).items)
-      stopped.set(entry.itemId, { ...entry, cost: undefined, costHistory: undefined });
+      stopped.set(entry.itemId, { ...entry, cost: undefined, exactCost: undefined, costHistory: undefined });
   }
   copy.stopped = stopped;
   changed("stopped");

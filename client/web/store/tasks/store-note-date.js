@@ -25,7 +25,7 @@ let previous = null;
  * @param {string} [delivery] Its lines are saved one by one, so its next sheet opens with the same date in view.
  */
 export function noteDateField(delivery) {
-  const inputs = noteDateInputs(nodeTimeMs, MAX_DAYS);
+  const inputs = noteDateInputs(nodeTimeMs, MAX_DAYS, copy.directory.timeZone);
   const { date, time } = inputs;
   /** @type {(input: HTMLInputElement, label: string, hint?: string) => HTMLElement} */
   function labelled(input, label, hint) {

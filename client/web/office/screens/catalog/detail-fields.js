@@ -2,17 +2,16 @@
 // The fields of an item's category, supplier, attributes and cost.
 
 import { h } from "../../../shared/elements.js";
+import { instantOf, localDate } from "../../../shared/time-zone.js";
+import { exactCostOf } from "../../data/costs.js";
 import { folded } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, field, input, localTime, newId, optional } from "../../parts/fields.js";
-import { moneyInput } from "../../parts/money.js";
+import { costInputs } from "../../parts/cost-fields.js";
+import { InputError, field, input, newId, optional } from "../../parts/fields.js";
 import { pairRows } from "../../parts/pair-rows.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
-
-/** A chain's costs are mostly in one currency, so the browser suggests the last that was saved. */
-const LAST_CURRENCY = "holdfast-office-currency";
 
 /** @param {CatalogItem["unit"]} unit */
 export const costLabel = (unit) => (unit ? text.costOfUnit({ unit: unit.name }) : text.costOfPiece());
@@ -41,39 +40,34 @@ function attributeFields(attributes) {
   return { elements, read };
 }
 
-/** The day from which a cost applies. It is read as the start of that day in the viewer's zone. */
+/** The day from which a cost applies. It is read as the start of that day in the chain's zone. */
 export function costDateField(hint = text.costFromHint(), value = "") {
-  const today = () => localTime(new Date()).slice(0, 10);
+  const today = () => localDate(Date.now());
   const control = input("cost-from", { type: "date", value, max: today() });
   function read() {
     if (control.validity.badInput || (control.value && (control.value < "1970" || control.value > today())))
       throw new InputError(text.badCostFrom(), control);
-    return control.value ? new Date(`${control.value}T00:00:00`).toISOString() : undefined;
+    return control.value ? instantOf(`${control.value}T00:00`).toISOString() : undefined;
   }
   return { element: field(text.costFrom(), control, hint), control, read };
 }
 
-/** @param {Pick<CatalogItem, "cost" | "unit">} entry */
-export function costFields({ cost, unit }) {
-  const amount = moneyInput(false, { allowsZero: true });
-  const currency = input("currency", { value: cost?.currency ?? localStorage.getItem(LAST_CURRENCY), maxlength: 3 });
-  if (cost) amount.set(cost.amountMinor, cost.currency);
-  const amountField = field(costLabel(unit), amount.control);
-  function read() {
-    if (!optional(amount.control)) return null;
-    const code = currency.value.trim().toUpperCase();
-    if (code !== cost?.currency && !Intl.supportedValuesOf("currency").includes(code)) throw new InputError(text.badCurrency(), currency);
-    localStorage.setItem(LAST_CURRENCY, code);
-    return { amountMinor: amount.read(code), currency: code };
-  }
+/**
+ * @param {import("../../data/costs.js").ItemCost | null} cost
+ * @param {CatalogItem["unit"]} unit
+ */
+export function costFields(cost, unit) {
+  const { amount, per, currency, read } = costInputs(cost);
+  const amountField = field(costLabel(unit), amount);
   /** @param {CatalogItem["unit"]} chosen */
-  const showUnit = (chosen) => amountField.querySelector("label")?.replaceChildren(costLabel(chosen));
-  return {
-    element: h("div", { class: "o-pair" }, amountField, field(common.currency(), currency)),
-    control: amount.control,
-    read,
-    showUnit,
-  };
+  function showUnit(chosen) {
+    unit = chosen;
+    amountField.querySelector("label")?.replaceChildren(optional(per) ? text.cost() : costLabel(unit));
+  }
+  per.addEventListener("input", () => showUnit(unit));
+  showUnit(unit);
+  const fields = [amountField, field(common.currency(), currency), field(text.costPer(), per, text.costPerHint())];
+  return { element: h("div", { class: "o-pair" }, fields), control: amount, read, showUnit };
 }
 
 /**
@@ -89,7 +83,7 @@ export function detailFields(entry, categories) {
   );
   const category = input("category", { value: entry.category, list: suggestions.id, maxlength: 120 });
   const supplier = input("supplier", { value: entry.supplier, maxlength: 120 });
-  const [attributes, cost] = [attributeFields(entry.attributes ?? {}), costFields(entry)];
+  const [attributes, cost] = [attributeFields(entry.attributes ?? {}), costFields(exactCostOf(entry), entry.unit)];
   const date = costDateField();
   function readCost() {
     const [amount, costFrom] = [cost.read(), date.read()];

@@ -7,6 +7,7 @@ import { parseNumber } from "../../../shared/locale.js";
 import { RequestError } from "../../../shared/transport.js";
 import { categoryNames, decimalsOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
+import { exactCostOf } from "../../data/costs.js";
 import { allStores, matchStore, storeName } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -106,7 +107,7 @@ function entryFields(entry, categories) {
 /** @type {(entry: CatalogItem, body: Record<string, any>) => object} The fields of the form's `body` that differ from `entry`. */
 function patchOf(entry, { attributes, keepQuantities, costFrom, ifVersion, ...fields }) {
   /** @type {Record<string, unknown>} */
-  const shown = { tracked: true, ...entry };
+  const shown = { tracked: true, ...entry, cost: exactCostOf(entry) };
   const isChanged = (/** @type {string} */ name) => JSON.stringify(fields[name] ?? null) !== JSON.stringify(shown[name] ?? null);
   const changed = Object.keys(fields).filter((name) => isChanged(name) || (name === "cost" && costFrom));
   const removed = Object.fromEntries(Object.keys(entry.attributes ?? {}).map((name) => [name, null]));

@@ -9,6 +9,7 @@ import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
 import { amount, attributesOf, loadItems, nameOf, rememberItems } from "../../data/catalog.js";
 import { at, find } from "../../data/client.js";
+import { costText, exactCostOf } from "../../data/costs.js";
 import { arrayOf, listOf } from "../../data/sources.js";
 import { fewStores, storeName } from "../../data/stores.js";
 import { may, seesCosts, viewer } from "../../data/viewer.js";
@@ -22,9 +23,8 @@ import { dialogAction } from "../../parts/forms.js";
 import { actionLink, banner, card, facts, filterBar, page, tabs } from "../../parts/layout.js";
 import { balanceUrl, itemLink, link, marked, storeCell } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
-import { money } from "../../parts/money.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
-import { valueColumns } from "../../parts/total-columns.js";
+import { costColumns } from "../../parts/total-columns.js";
 import { costHistoryCard } from "./cost-history.js";
 import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
@@ -51,7 +51,7 @@ const detailColumns = () => [
   { title: common.category(), value: ({ category }) => category },
   { title: common.supplier(), value: ({ supplier }) => supplier },
   { title: text.attributes(), value: (entry) => attributesOf(entry).join("; "), isHidden: true },
-  ...(seesCosts() ? valueColumns(text.cost(), (/** @type {CatalogItem} */ { cost }) => cost, common.currency()) : []),
+  ...(seesCosts() ? costColumns(text.cost(), (/** @type {CatalogItem} */ entry) => exactCostOf(entry), common.currency()) : []),
   { title: common.saleStopped(), value: ({ stopSale }) => stopSale?.reason, isHidden: true },
 ];
 
@@ -160,7 +160,7 @@ export async function itemScreen({ ids: [itemId], query }) {
     [common.unit(), entry.unit?.name ?? text.pieces()],
     [common.category(), entry.category && link(url("/items", { category: entry.category }), entry.category)],
     [common.supplier(), entry.supplier && link(url("/items", { supplier: entry.supplier }), entry.supplier)],
-    [costLabel(entry.unit), money(entry.cost ?? {})],
+    [costLabel(entry.unit), costText(exactCostOf(entry))],
     [
       text.attributes(),
       entry.attributes &&

@@ -3,21 +3,22 @@
 
 import { h } from "../../../shared/elements.js";
 import { dateTime, number } from "../../../shared/locale.js";
+import { instantOf, localTime, pageZone } from "../../../shared/time-zone.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { at, request, writeOver } from "../../data/client.js";
 import { may, seesChain, viewer } from "../../data/viewer.js";
 import { launchText as text, text as trading } from "../../messages/messages-office-trading.js";
-import { InputError, field, input, localTime, optional, quantityInput } from "../../parts/fields.js";
+import { InputError, field, input, optional, quantityInput } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { card, facts, hint } from "../../parts/layout.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
 
-const zoneHint = () => hint(trading.timesIn({ zone: Intl.DateTimeFormat().resolvedOptions().timeZone }));
+const zoneHint = () => hint(trading.timesIn({ zone: pageZone() }));
 
 /** @param {CatalogItem} entry */
 function openSet({ itemId, launch }) {
-  const shownStart = launch?.startsAt ? localTime(new Date(launch.startsAt)).slice(0, 16) : "";
+  const shownStart = launch?.startsAt ? localTime(launch.startsAt).slice(0, 16) : "";
   const start = input("starts-at", { type: "datetime-local", value: shownStart });
   const limit = quantityInput(itemId, launch?.limitPerOwner ?? null, text.limit());
   limit.control.required = false;
@@ -26,8 +27,8 @@ function openSet({ itemId, launch }) {
     // The field has no seconds, so an unchanged one must not move the start.
     if (start.value === shownStart) return launch?.startsAt;
     if (!start.value) return undefined;
-    if (new Date(start.value) <= new Date()) throw new InputError(text.startInPast(), start);
-    return new Date(start.value).toISOString();
+    if (instantOf(start.value) <= new Date()) throw new InputError(text.startInPast(), start);
+    return instantOf(start.value).toISOString();
   }
   openDialog(text.launchOf({ item: nameOf(itemId) }), {
     content: [

@@ -4,6 +4,7 @@
 import { h } from "../../../shared/elements.js";
 import { entryOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
+import { exactCostOf, minorOfOne } from "../../data/costs.js";
 import { failureText } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
@@ -30,9 +31,8 @@ async function readPreview(itemId, into) {
 /** @type {(itemId: string, into: string) => HTMLElement[]} */
 function costWarning(itemId, into) {
   const [own, other] = [itemId, into].map((id) => {
-    const { cost, costHistory = [] } = entryOf(id) ?? {};
-    // A single cost applies at all times, whatever its date.
-    return cost && JSON.stringify(costHistory.length > 1 ? costHistory : cost);
+    const cost = exactCostOf(entryOf(id));
+    return cost && `${minorOfOne(cost)} ${cost.currency}`;
   });
   return own && other && own !== other ? [banner("warn", text.mergeChangesCosts())] : [];
 }

@@ -4,6 +4,7 @@
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { dateTime } from "../../../shared/locale.js";
+import { instantOf } from "../../../shared/time-zone.js";
 import { entryOf, loadItems, nameOf } from "../../data/catalog.js";
 import { at, writeOver } from "../../data/client.js";
 import { isStopped } from "../../data/off-sale.js";
@@ -100,7 +101,7 @@ const orderColumns = () => [
 export async function itemOrdersScreen({ ids: [item], query }) {
   await loadItems([item]);
   const path = at`/catalog/${item}/orders`;
-  const since = new Date(`${query.get("since")}T00:00`).toJSON();
+  const since = instantOf(`${query.get("since")}T00:00`).toJSON();
   /** @type {string | null | undefined} */
   let archivedUntil;
   const entry = entryOf(item);

@@ -3,6 +3,7 @@
 
 import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
+import { instantOf, localTime, pageZone } from "../../../shared/time-zone.js";
 import { at, write, writeOver } from "../../data/client.js";
 import { checkOnce } from "../../data/precondition.js";
 import { allStores, folded, rememberStores, storeName } from "../../data/stores.js";
@@ -10,7 +11,7 @@ import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-trading.js";
 import { text as common } from "../../messages/messages-office.js";
 import { text as setup } from "../../messages/setup/messages-office-settings.js";
-import { InputError, field, input, localTime, optional } from "../../parts/fields.js";
+import { InputError, field, input, optional } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { banner, hint } from "../../parts/layout.js";
 
@@ -71,11 +72,11 @@ export function openRename(status) {
 /** @param {StoreStatus} status */
 export function openPauseStore(status) {
   /** @type {(name: string, time: string | null | undefined) => HTMLInputElement} */
-  const timeInput = (name, time) => input(name, { type: "datetime-local", value: time && localTime(new Date(time)).slice(0, 16) });
+  const timeInput = (name, time) => input(name, { type: "datetime-local", value: time && localTime(time).slice(0, 16) });
   const [from, until] = [timeInput("from", status.pausedFrom), timeInput("until", status.pausedUntil)];
   /** @returns {StoreChange} */
   function change() {
-    const [start, end] = [from, until].map(({ value }) => (value ? new Date(value) : null));
+    const [start, end] = [from, until].map(({ value }) => (value ? instantOf(value) : null));
     if (end && start && end <= start) throw new InputError(text.endsBeforeStart(), until);
     if (end && end <= new Date()) throw new InputError(text.endsInPast(), until);
     return { tradingState: "PAUSED", pausedFrom: start?.toISOString(), pausedUntil: end?.toISOString() };
@@ -84,7 +85,7 @@ export function openPauseStore(status) {
     content: [
       h("p", {}, text.pauseExplained()),
       h("div", { class: "o-pair" }, field(text.pausedFrom(), from, text.fromHint()), field(text.pausedUntil(), until, text.untilHint())),
-      hint(text.timesIn({ zone: Intl.DateTimeFormat().resolvedOptions().timeZone })),
+      hint(text.timesIn({ zone: pageZone() })),
     ],
     submit: text.pause(),
     dismiss: text.goBack(),

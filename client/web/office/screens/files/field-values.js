@@ -3,8 +3,8 @@
 
 import { day } from "../../../shared/locale.js";
 import { amount } from "../../data/catalog.js";
+import { costText, exactCostOf } from "../../data/costs.js";
 import { text } from "../../messages/messages-office-files.js";
-import { money } from "../../parts/money.js";
 import { fieldName } from "./file-messages.js";
 
 const SETTINGS = ["safetyStock", "backorderLimit", "lowStockAt", "retired"];
@@ -16,10 +16,10 @@ export function fieldValue(field, value, item) {
   if (typeof value === "number") return amount(value, item);
   if (typeof value === "string") return value;
   if (field === "costHistory")
-    return [...value].map(({ from, cost }) => (money(cost ?? {}) ?? "—") + (Date.parse(from) > 0 ? ` (${day(from)})` : "")).join(", ");
+    return [...value].map((it) => (costText(exactCostOf(it)) ?? "—") + (Date.parse(it.from) > 0 ? ` (${day(it.from)})` : "")).join(", ");
   if (Array.isArray(value))
     return value.map(({ code, itemId, qty }) => (code ?? itemId) + (qty === 1 ? "" : ` × ${amount(qty, itemId ?? item)}`)).join(", ");
-  if (field === "cost") return money(value) || "";
+  if (field === "cost") return costText(value) ?? "";
   if (field === "attributes")
     return Object.entries(value)
       .map((pair) => pair.join(": "))

@@ -61,8 +61,6 @@ function readingOptions(names, more = []) {
     sheet: optional(sheet),
     encoding: optional(encoding),
     column: columnChoices(names, columns),
-    // The job would otherwise read a time in the server's zone.
-    "time-zone": Intl.DateTimeFormat().resolvedOptions().timeZone,
   });
   return { element, read };
 }

@@ -2,9 +2,10 @@
 // The form that says how to read and apply a stock file. Its fields are the options of `holdfast import`.
 
 import { h } from "../../../shared/elements.js";
+import { instantOf, localTime } from "../../../shared/time-zone.js";
 import { may } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-files.js";
-import { InputError, checkbox, choice, field, input, localTime, optional, radio, select } from "../../parts/fields.js";
+import { InputError, checkbox, choice, field, input, optional, radio, select } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
 import { costDateField } from "../catalog/detail-fields.js";
 
@@ -33,6 +34,7 @@ const SWITCHES = [
   "whole-numbers",
   "as-stock",
   "adopt-units",
+  "replace-later-costs",
   "block-expired",
   "dash-is-zero",
   "raw",
@@ -48,6 +50,7 @@ const FIELD_OF_FLAG = {
   encoding: text.encoding,
   sheet: text.sheet,
   currency: text.currencyOfCosts,
+  "replace-later-costs": text.replaceLaterCosts,
   from: text.field_from,
   to: text.field_to,
   reference: text.field_reference,
@@ -180,6 +183,7 @@ export function uploadOptions() {
       may.editCatalog() && field(text.currencyOfCosts(), currency),
       may.editCatalog() && costDate.element,
     ),
+    may.editCatalog() && choice(switches["replace-later-costs"], text.replaceLaterCosts(), text.replaceLaterCostsHint()),
     selection.elements,
     may.editCatalog() && choice(switches["adopt-units"], text.adoptUnits()),
     duplicates.elements,
@@ -198,7 +202,7 @@ export function uploadOptions() {
     const isOn = (/** @type {string} */ name) => switches[name].checked && (set.checked || !setOnly.contains(switches[name]));
     return {
       mode: set.checked ? "set" : "create",
-      [asOf.value === savedAt ? "saved-at" : "as-of"]: set.checked && new Date(asOf.value).toISOString(),
+      [asOf.value === savedAt ? "saved-at" : "as-of"]: set.checked && instantOf(asOf.value).toISOString(),
       "cost-from": !isOn("no-catalog") && costDate.read(),
       location: linesOf(locations),
       ...selection.read(),
@@ -215,7 +219,7 @@ export function uploadOptions() {
     showReading: () => void (reading.open = true),
     /** @param {File} file Like the command, the page takes the file's time for that of its quantities. */
     startWith(file) {
-      asOf.value = localTime(new Date(Math.min(file.lastModified, Date.now())));
+      asOf.value = localTime(Math.min(file.lastModified, Date.now()));
       savedAt = asOf.value;
       asOfField.hidden = false;
     },

@@ -4,12 +4,12 @@
 import { h } from "../../../shared/elements.js";
 import { day, number } from "../../../shared/locale.js";
 import { attributesOf, loadItems, rememberItems } from "../../data/catalog.js";
+import { costText, exactCostOf } from "../../data/costs.js";
 import { listCard } from "../../lists/list-card.js";
 import { text as items } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-files.js";
 import { text as common } from "../../messages/messages-office.js";
 import { banner, card, facts, figures, hint } from "../../parts/layout.js";
-import { money } from "../../parts/money.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { unitLines } from "../../parts/total-columns.js";
 import { replacedCosts } from "../catalog/cost-history.js";
@@ -23,7 +23,8 @@ import { fieldName, fileMessage, fileNotes, sentence } from "./file-messages.js"
  * @typedef {import("../../data/jobs.js").FileMessage} FileMessage
  * @typedef {FileMessage & { line: number }} Rejection
  * @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem
- * @typedef {{ line: number, before: CatalogItem | null, after: CatalogItem, costFrom?: string }} ListedEntry
+ * @typedef {{ line: number, before: CatalogItem | null, after: CatalogItem, costFrom?: string, costUntil?: string,
+ *   datedCost?: import("../../data/costs.js").ItemCost }} ListedEntry
  * @typedef {{ rows: number, unitsAdded: number, unitsRemoved: number, unitsBefore: number }
  *   & Record<"addedByUnit" | "removedByUnit" | "beforeByUnit", import("../../data/totals.js").UnitTotal[]>} StockChange
  *
@@ -133,22 +134,31 @@ export const rejectedList = (rejections, about) =>
 /** @param {CatalogItem | null} entry */
 function entryText(entry) {
   if (!entry) return null;
-  const { name, codes, unit, category, supplier, cost, stopSale, components, tracked, itemId } = entry;
+  const { name, codes, unit, category, supplier, stopSale, components, tracked, itemId } = entry;
   const details = [
     components.length > 0 && `${text.field_components()}: ${fieldValue("components", components, itemId)}`,
     tracked === false && `${text.field_tracked()}: ${text.no()}`,
     category,
     supplier,
     ...attributesOf(entry),
-    money(cost ?? {}),
+    costText(exactCostOf(entry)),
     stopSale && `${common.saleStopped()}: ${stopSale.reason}`,
   ];
   return [name, ...codes.map((code) => fieldValue("codes", [code], itemId)), unit?.name, ...details].filter(Boolean).join(" · ");
 }
 
 /** @param {ListedEntry} change */
-const costNotes = ({ before, after, costFrom }) =>
-  costFrom && [`${items.costFrom()} ${day(costFrom)}.`, ...(before ? replacedCosts(before, { cost: after.cost, costFrom }) : [])].join(" ");
+function costNotes({ before, costFrom, costUntil, datedCost: cost }) {
+  if (!costFrom) return null;
+  // Without an end, no later cost is left.
+  const replaced = before ? replacedCosts(before, { cost, costFrom }, !costUntil) : [];
+  const notes = [
+    `${items.costFrom()} ${day(costFrom)}: ${costText(cost)}.`,
+    costUntil && text.costUntil({ day: day(costUntil) }),
+    ...replaced,
+  ];
+  return notes.filter(Boolean).join(" ");
+}
 
 /** @type {(report: ImportReport, mode: string) => Promise<(HTMLElement | null | false)[]>} */
 export async function importReport(report, mode) {

@@ -2,21 +2,22 @@
 // Amends a transfer or a delivery: its quantities, its items and its date.
 
 import { day } from "../../../shared/locale.js";
+import { localDate } from "../../../shared/time-zone.js";
 import { RequestError } from "../../../shared/transport.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { checkOnce } from "../../data/precondition.js";
 import { storeName } from "../../data/stores.js";
-import { may } from "../../data/viewer.js";
+import { may, seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, endOfDay, field, input, localTime } from "../../parts/fields.js";
+import { InputError, endOfDay, field, input } from "../../parts/fields.js";
 import { writeForm } from "../../parts/forms.js";
 import { card, filterBar, hint, page } from "../../parts/layout.js";
 import { entryQuestions } from "../stock/entry-questions.js";
 import { noteDateField } from "../stock/note-date-field.js";
-import { amendment, isAmendable, leastQuantity, redated } from "./transfer-commands.js";
-import { dueAt, isOnItsWay, isRequested, lastShippedAt } from "./transfer-document.js";
+import { amendment, isAmendable, leastQuantity, priced, redated } from "./transfer-commands.js";
+import { dueAt, isOnItsWay, isOpen, isRequested, lastShippedAt, orderedCost } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
 import { lineEditor } from "./transfer-lines.js";
 import { documentUrl, documentWriter, readDocument } from "./transfer-records.js";
@@ -32,7 +33,7 @@ export function mayAmend({ header: { fromStoreId, toStoreId, reference }, lines 
 /** @param {TransferDocument["lines"]} lines */
 export function dueDateInput(lines) {
   const time = dueAt(lines);
-  return input("expected", { type: "date", value: time && localTime(new Date(time)).slice(0, 10) });
+  return input("expected", { type: "date", value: time && localDate(time) });
 }
 
 /** @type {(shipment: TransferDocument, wanted: Map<string, number>, onlyAdds: boolean) => import("./transfer-commands.js").Command[][]} */
@@ -68,9 +69,12 @@ export async function amendmentScreen({ ids: [transferId] }) {
   const date = dueDateInput(lines);
   date.readOnly = onlyAdds;
   date.required = !header.fromStoreId && !header.supplier;
-  const booked = rows.filter(({ qty }) => qty > 0).map((row) => ({ ...row, isRemovable: !onlyAdds && leastQuantity(row) === 0 }));
+  const booked = rows
+    .filter(({ qty }) => qty > 0)
+    .map((row) => ({ ...row, isRemovable: !onlyAdds && leastQuantity(row) === 0, cost: orderedCost(row.lines) }));
+  const hasCosts = !header.fromStoreId && seesCosts();
   const before = new Map(rows.map(({ itemId, qty }) => [itemId, qty]));
-  const editor = lineEditor(async () => header.fromStoreId, { booked });
+  const editor = lineEditor(async () => header.fromStoreId, { booked, hasCosts });
   void editor.showAllStock();
   const save = documentWriter(shipment);
   const questions = entryQuestions();
@@ -80,10 +84,18 @@ export async function amendmentScreen({ ids: [transferId] }) {
   /** @param {import("../../parts/forms.js").Attempt} attempt */
   async function act(attempt) {
     const wanted = new Map(rows.map(({ itemId }) => [itemId, 0]));
-    for (const { itemId, qty } of editor.read()) wanted.set(itemId, qty);
+    const entered = editor.read();
+    for (const { itemId, qty } of entered) wanted.set(itemId, qty);
     if (![...wanted.values()].some(Boolean)) throw new InputError(text.cancelInstead());
-    const changes = changesByItem(shipment, wanted, onlyAdds);
-    const changedItems = [...wanted.keys()].filter((_, position) => changes[position].length > 0);
+    const items = [...wanted.keys()];
+    const changes = changesByItem(shipment, wanted, onlyAdds).map((commands, position) => {
+      const line = entered.find(({ itemId }) => itemId === items[position]);
+      if (!hasCosts || !line) return commands;
+      const shown = booked.find(({ itemId }) => itemId === line.itemId);
+      if (!line.cost && shown?.cost && shown.lines.some(isOpen)) throw new InputError(text.costStays({ item: nameOf(line.itemId) }));
+      return line.cost ? priced(commands, shown?.lines ?? [], line.cost, line.cost !== shown?.cost) : commands;
+    });
+    const changedItems = items.filter((_, position) => changes[position].length > 0);
     const defaults = { requested: isRequest || undefined, expectedAt: dueAt(lines), occurredAt: departure.read() };
     const commands = changes.flat().map((command) => (command.op === "transfer" ? { ...defaults, ...command } : command));
     const added = commands

@@ -71,15 +71,27 @@ export function redated(commands, lines, expectedAt) {
   return all.map((command) => (command.op === "cancelTransfer" ? command : { ...command, expectedAt }));
 }
 
+/**
+ * Adds a supplier's cost to the amendment of one item. Its open `lines` get the cost if it `isChanged`, and its new lines always do.
+ * @type {(commands: Command[], lines: Transfer[], cost: Transfer["cost"], isChanged: boolean) => Command[]}
+ */
+export function priced(commands, lines, cost, isChanged) {
+  const others = lines.filter((line) => isChanged && isOpen(line) && !commands.some(({ transferId }) => transferId === line.transferId));
+  const all = [...commands, ...others.map((line) => commandOn("changeTransfer", line))];
+  return all.map((command) =>
+    command.op === "transfer" || (isChanged && command.op === "changeTransfer") ? { ...command, cost } : command,
+  );
+}
+
 /** @param {Transfer} line The cluster books the largest reporter's total, so staff must repeat these units before theirs add any. */
 const reportedOnlyByOthers = ({ reported }) => Math.max(0, Math.max(reported?.TILL ?? 0, reported?.SYSTEM ?? 0) - (reported?.STAFF ?? 0));
 
 /**
  * Books `arrived` further units. The oldest line fills first, and the last takes any excess.
  * @type {(row: Pick<ItemRow, "lines">, arrived: number,
- *   options?: { closesRest?: boolean, timeOf?: (line: Transfer) => string | undefined }) => Command[]}
+ *   options?: { closesRest?: boolean, timeOf?: (line: Transfer) => string | undefined, cost?: Transfer["cost"] }) => Command[]}
  */
-export function receipt(row, arrived, { closesRest, timeOf } = {}) {
+export function receipt(row, arrived, { closesRest, timeOf, cost } = {}) {
   const open = row.lines.filter(isOnItsWay);
   let left = arrived;
   return open.flatMap((line) => {
@@ -96,8 +108,23 @@ export function receipt(row, arrived, { closesRest, timeOf } = {}) {
       allowExcess: rest < 0 || undefined,
       reporter: "STAFF",
       occurredAt,
+      ...(cost && { cost }),
     };
     const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined }, occurredAt)] : [];
     return [commandOn("receiveTransfer", line, fields), ...closing];
+  });
+}
+
+/**
+ * Books `found` units of those that were closed as lost, which takes their loss back. The oldest line fills first.
+ * @type {(row: Pick<ItemRow, "lines">, found: number, timeOf: (line: Transfer) => string | undefined) => Command[]}
+ */
+export function recovery({ lines }, found, timeOf) {
+  let left = found;
+  return lines.flatMap((line) => {
+    const added = line.status === "RECEIVED" ? Math.min(left, line.shortfall) : 0;
+    left -= added;
+    if (added === 0) return [];
+    return [commandOn("receiveTransfer", line, { qty: reportedOnlyByOthers(line) + added, reporter: "STAFF", occurredAt: timeOf(line) })];
   });
 }

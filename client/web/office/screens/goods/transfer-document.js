@@ -96,6 +96,9 @@ export const lastShippedAt = (lines) =>
     .sort()
     .at(-1);
 
+/** @param {Transfer[]} lines The cost of an item on a supplier order: that of its newest open line, or else of its newest. */
+export const orderedCost = (lines) => (lines.findLast(isOpen) ?? lines.findLast((line) => !isCancelled(line)))?.cost ?? null;
+
 /** @param {Transfer[]} lines Differs once any of them has changed. */
 export const fingerprint = (lines) =>
   lines

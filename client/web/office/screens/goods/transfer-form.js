@@ -8,7 +8,7 @@ import { identify } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
 import { chainStores } from "../../data/stores.js";
-import { may, seesChain, viewer } from "../../data/viewer.js";
+import { may, seesChain, seesCosts, viewer } from "../../data/viewer.js";
 import { text as documents } from "../../messages/messages-office-documents.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -24,7 +24,7 @@ import { documentUrl, findLine, isRevisionTaken, withHeader } from "./transfer-r
 
 /**
  * What has been entered, which the tab keeps until it is saved. `sentId` is the first line of a submission whose outcome is unknown.
- * @typedef {{ fields: Record<string, string>, lines: [item: string, qty: string][], sentId?: string, leavesNow?: boolean }} Draft
+ * @typedef {{ fields: Record<string, string>, lines: [item: string, fields: string][], sentId?: string, leavesNow?: boolean }} Draft
  */
 
 /**
@@ -61,7 +61,7 @@ export async function newTransferScreen({ query, signal }) {
   ];
   const reference = referenceInput(isDelivery ? "PO" : "TR");
   const [later, now] = [radio("leaves", "later", !draft?.leavesNow), radio("leaves", "now", draft?.leavesNow)];
-  const lines = lineEditor(async () => (await from?.read()) ?? "");
+  const lines = lineEditor(async () => (await from?.read()) ?? "", { hasCosts: isDelivery && seesCosts() });
   from?.control.addEventListener("change", lines.showAllStock);
   const departure = noteDateField();
   const controls = [from?.control ?? supplier, to.control, date, reference, departure.inputs.date, departure.inputs.time];

@@ -6,14 +6,17 @@ import { h } from "../../../shared/elements.js";
 import { canBeId, newUuid } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
 import { text as viewText } from "../../../shared/messages/messages-view.js";
+import { localDate } from "../../../shared/time-zone.js";
 import { amount, decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { write } from "../../data/client.js";
 import { failureText } from "../../data/failures.js";
 import { isStopped, stateOfStore } from "../../data/off-sale.js";
 import { storeName } from "../../data/stores.js";
+import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, field, input, localTime, quantityInput } from "../../parts/fields.js";
+import { invoiceCostInput } from "../../parts/cost-fields.js";
+import { InputError, field, input, quantityInput } from "../../parts/fields.js";
 import { itemPicker } from "../../parts/item-picker.js";
 import { action } from "../../parts/layout.js";
 import { marked } from "../../parts/links.js";
@@ -22,13 +25,14 @@ import { tableFrame } from "../../parts/table.js";
 import { markAsList } from "../../parts/typing.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+/** @typedef {{ received: number, isRemovable: boolean, cost?: import("../../data/costs.js").ItemCost | null }} Booked */
 
 /** An atomic batch of this many lines fits one log entry with room to spare. */
 const MAX_LINES = 500;
 
 /** @param {string} prefix The field of a new document's reference, with a suggestion such as TR-261124-7F3A. */
 export function referenceInput(prefix) {
-  const value = `${prefix}-${localTime(new Date()).slice(2, 10).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}`;
+  const value = `${prefix}-${localDate(Date.now()).slice(2).replaceAll("-", "")}-${newUuid().slice(-4).toUpperCase()}`;
   return input("reference", { required: true, maxlength: 120, value });
 }
 
@@ -41,11 +45,15 @@ function parseLine(line) {
 
 /**
  * @param {() => Promise<string>} readSource Resolves to the sending store, if there is one.
- * @param {{ showsOnHand?: boolean, booked?: { itemId: string, qty: number, received: number, isRemovable: boolean }[] }} [options]
+ * @param {{ showsOnHand?: boolean, hasCosts?: boolean, booked?: (Booked & { itemId: string, qty: number })[] }} [options]
  *   `showsOnHand` shows the source's units on hand, and not those for sale. `booked` has the lines of a document that is amended.
+ *   `hasCosts` gives each line an optional invoice cost.
  */
-export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}) {
-  /** @type {Map<string, { row: HTMLElement, qty: ReturnType<typeof quantityInput>, stock: HTMLElement }>} */
+export function lineEditor(readSource, { showsOnHand = false, hasCosts = false, booked = [] } = {}) {
+  /**
+   * @type {Map<string, { row: HTMLElement, qty: ReturnType<typeof quantityInput>, cost?: ReturnType<typeof invoiceCostInput>,
+   *   controls: HTMLInputElement[], stock: HTMLElement }>}
+   */
   const lines = new Map();
   const [body, status, stockHeading] = [
     h("tbody"),
@@ -58,6 +66,7 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
     h("th", { scope: "col" }, common.item()),
     stockHeading,
     h("th", { scope: "col" }, common.quantity()),
+    hasCosts && h("th", { scope: "col" }, catalog.invoiceCost()),
     h("th", { scope: "col" }, common.actions()),
   );
   const table = Object.assign(tableFrame(common.items(), h("thead", {}, head), body), { hidden: true });
@@ -97,23 +106,23 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
     addRow(item, qty);
   }
 
-  /** @type {(item: string, qty: number | null, state?: { received: number, isRemovable: boolean }) => void} */
-  function addRow(item, qty, { received, isRemovable } = { received: 0, isRemovable: true }) {
-    const line = {
-      row: h("tr"),
-      qty: quantityInput(item, qty, text.quantityOf({ item: nameOf(item) })),
-      stock: h("td", { class: "number" }),
-    };
+  /** @type {(item: string, qty: number | null, state?: Booked) => void} */
+  function addRow(item, count, { received, isRemovable, cost: shown } = { received: 0, isRemovable: true }) {
+    const qty = quantityInput(item, count, text.quantityOf({ item: nameOf(item) }));
+    const cost = hasCosts ? invoiceCostInput(item, shown) : undefined;
+    const line = { row: h("tr"), qty, cost, controls: [qty.control, ...(cost?.controls ?? [])], stock: h("td", { class: "number" }) };
     const remove = action("remove-line", common.remove(), () => (lines.delete(item), line.row.remove(), (table.hidden = lines.size === 0)));
     const arrived = received > 0 && h("small", {}, `${text.received()}: ${amount(received, item)}`);
     line.row.append(
       h("td", {}, marked(userText(nameOf(item)), stopBadge(item))),
       line.stock,
       h("td", { "data-title": common.quantity() }, line.qty.element, arrived),
+      ...(cost ? [h("td", { "data-title": catalog.invoiceCost() }, cost.element)] : []),
       h("td", {}, isRemovable && remove),
     );
     // Enter leads back to the search for the next line, and does not submit half a document.
-    line.qty.control.addEventListener("keydown", (event) => event.key === "Enter" && (event.preventDefault(), picker.control.focus()));
+    for (const control of line.controls)
+      control.addEventListener("keydown", (event) => event.key === "Enter" && (event.preventDefault(), picker.control.focus()));
     lines.set(item, line);
     body.append(line.row);
     table.hidden = false;
@@ -171,20 +180,24 @@ export function lineEditor(readSource, { showsOnHand = false, booked = [] } = {}
       throw new InputError(text.pastedLeft(), pasted);
     }
     if (lines.size === 0 && booked.length === 0) throw new InputError(text.noLines(), picker.control);
-    return [...lines].map(([itemId, { qty }]) => ({ itemId, qty: qty.read(booked.length > 0 ? 0 : 1) }));
+    return [...lines].map(([itemId, { qty, cost }]) => ({
+      itemId,
+      qty: qty.read(booked.length > 0 ? 0 : 1),
+      ...(cost && { cost: cost.read() ?? undefined }),
+    }));
   }
 
-  /** @returns {[item: string, qty: string][]} */
-  const asTyped = () => [...lines].map(([item, { qty }]) => [item, qty.control.value]);
+  /** @returns {[item: string, fields: string][]} Tabs separate the quantity and the parts of the cost. */
+  const asTyped = () => [...lines].map(([item, { controls }]) => [item, controls.map(({ value }) => value).join("\t")]);
 
   /** @param {ReturnType<typeof asTyped>} saved */
   async function restore(saved) {
     await loadItems(saved.map(([item]) => item));
-    for (const [item, qty] of saved) {
+    for (const [item, fields] of saved) {
       await add(entryOf(item) ?? { itemId: item, name: null, codes: [], components: [] }, null).catch(
         (error) => (status.textContent = failureText(error)),
       );
-      Object.assign(lines.get(item)?.qty.control ?? {}, { value: qty });
+      fields.split("\t").forEach((value, at) => Object.assign(lines.get(item)?.controls[at] ?? {}, { value }));
     }
     void showAllStock();
   }

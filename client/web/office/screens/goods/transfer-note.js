@@ -4,6 +4,7 @@
 import { userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { language, number } from "../../../shared/locale.js";
+import { pageZone } from "../../../shared/time-zone.js";
 import { amount, nameOf } from "../../data/catalog.js";
 import { storeName } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-documents.js";
@@ -17,7 +18,7 @@ import { numberOf, routeOf, senderOf, statusOf } from "./transfer-labels.js";
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
 
 /** @param {string | number} time Paper is read on other days, so this is never "today", and has its year. */
-const fullDate = (time) => new Date(time).toLocaleDateString(language, { dateStyle: "long" });
+const fullDate = (time) => new Date(time).toLocaleDateString(language, { dateStyle: "long", timeZone: pageZone() });
 
 /** @param {string} store */
 const storeWithId = (store) => (storeName(store) === store ? store : `${storeName(store)} (${store})`);

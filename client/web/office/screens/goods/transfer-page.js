@@ -7,28 +7,32 @@ import { dateTime, day, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reportedText } from "../../../shared/reporters.js";
 import { amount, nameOf } from "../../data/catalog.js";
+import { costText } from "../../data/costs.js";
 import { storeName } from "../../data/stores.js";
 import { may, sees } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
+import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
-import { checkbox, choice, endOfDay, field } from "../../parts/fields.js";
+import { InputError, checkbox, choice, endOfDay, field, quantityInput } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { action, actionLink, banner, card, facts, page } from "../../parts/layout.js";
 import { link, storeLink } from "../../parts/links.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
+import { costColumns } from "../../parts/total-columns.js";
 import { noteDateField } from "../stock/note-date-field.js";
 import { requestActions } from "./request-forms.js";
 import { dueDateInput, mayAmend } from "./transfer-amendment.js";
-import { closure, commandOn, redated } from "./transfer-commands.js";
-import { differingRequest, dueAt, isOnItsWay, isOpen, isRequested, lastShippedAt, totalOf } from "./transfer-document.js";
+import { closure, commandOn, recovery, redated } from "./transfer-commands.js";
+import { differingRequest, dueAt, isOnItsWay, isOpen, isRequested, lastShippedAt, orderedCost, totalOf } from "./transfer-document.js";
 import { currentSection, senderOf, statusOf, titleOf } from "./transfer-labels.js";
 import { printedNote } from "./transfer-note.js";
 import { documentUrl, documentWriter, readArrivals, readDocument } from "./transfer-records.js";
 
 /** @typedef {import("./transfer-document.js").TransferDocument} TransferDocument */
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
+/** @typedef {import("./transfer-records.js").Arrival} Arrival */
 
 /**
  * A button that ends lines after a confirmation. Those of a transfer can be dated, and a cancellation can take its shipment's time.
@@ -100,6 +104,26 @@ const closeRowAction = (shipment, { itemId, inTransit, lines }) =>
     message: goods.lineEnded(),
   });
 
+/** @type {(shipment: TransferDocument, row: ItemRow) => void} */
+function openRecovery(shipment, row) {
+  const { itemId, shortfall } = row;
+  const [qty, date, save] = [quantityInput(itemId, shortfall, common.quantity()), noteDateField(), documentWriter(shipment)];
+  const lost = amount(shortfall, itemId);
+  openDialog(goods.turnedUp(), {
+    content: [
+      h("p", {}, userText(nameOf(itemId)), ". ", goods.turnedUpExplained({ amount: lost })),
+      field(common.quantity(), qty.element),
+      date.element,
+    ],
+    submit: text.bookReceipt(),
+    async act(attempt) {
+      if (qty.read() > shortfall) throw new InputError(goods.moreThanLost({ amount: lost }), qty.control);
+      const { response } = await save(attempt, recovery(row, qty.read(), date.read), [itemId]);
+      return { message: await date.confirm(goods.lossTakenBack(), shipment.header.toStoreId, response) };
+    },
+  });
+}
+
 /** @param {TransferDocument} shipment */
 function openNewDate(shipment) {
   const date = dueDateInput(shipment.lines);
@@ -144,9 +168,12 @@ function quantityCell(row) {
   return [amount(qty, itemId), below(requested !== null && goods.ofRequested({ amount: amount(requested, itemId) }))];
 }
 
-/** @type {(row: ItemRow, times?: string[]) => import("../../../shared/components.js").Child[]} */
-function receivedCell({ itemId, received, lines }, times = []) {
-  const days = [...new Set(times.map(day))].join(", ");
+/** @type {(row: ItemRow, arrivals?: Arrival[]) => import("../../../shared/components.js").Child[]} */
+function receivedCell({ itemId, received, lines }, arrivals = []) {
+  const ordered = costText(orderedCost(lines));
+  /** @param {Arrival} arrival Its cost is named if that is not the order's. */
+  const described = ({ time, cost }) => (cost && costText(cost) !== ordered ? `${day(time)}: ${costText(cost)}` : day(time));
+  const days = [...new Set(arrivals.map(described))].join(", ");
   const excess = totalOf(lines, (line) => line.excess ?? 0);
   const reports = lines.filter(({ reported }) => reported?.TILL || reported?.SYSTEM).map((line) => below(reportedText(line, amount)));
   return [amount(received, itemId), below(days), below(excess > 0 && text.excess({ amount: amount(excess, itemId) })), ...reports];
@@ -159,10 +186,12 @@ const dueDay = ({ expectedAt }) => (expectedAt ? day(expectedAt) : "–");
 const dueDays = ({ itemId, lines }) =>
   lines.filter(isOpen).map((line) => h("div", {}, `${dueDay(line)}: ${amount(line.qty - line.received, itemId)}`));
 
-/** @type {(shipment: TransferDocument, arrivals: Map<string, string[]>) => (import("../../parts/table.js").Column<ItemRow> | false)[]} */
+/** @type {(shipment: TransferDocument, arrivals: Map<string, Arrival[]>) => (import("../../parts/table.js").Column<ItemRow> | false)[]} */
 function columnsOf(shipment, arrivals) {
   const { header, lines, rows } = shipment;
-  const mayClose = lines.some(isOnItsWay) && may.floor(header.toStoreId);
+  /** @param {ItemRow} row What a supplier did not deliver is no loss. */
+  const isLost = ({ shortfall }) => Boolean(header.fromStoreId) && shortfall > 0;
+  const hasActions = (lines.some(isOnItsWay) || rows.some(isLost)) && may.floor(header.toStoreId);
   return [
     ...itemColumns(
       (/** @type {ItemRow} */ { itemId }) => itemId,
@@ -175,9 +204,16 @@ function columnsOf(shipment, arrivals) {
     },
     quantityColumn(goods.onTheWay(), ({ inTransit }) => inTransit),
     rows.some(({ shortfall }) => shortfall > 0) && quantityColumn(goods.shortfall(), ({ shortfall }) => shortfall),
+    ...(lines.some(({ cost }) => cost) ? costColumns(catalog.invoiceCost(), (/** @type {ItemRow} */ row) => orderedCost(row.lines)) : []),
     new Set(lines.filter(isOpen).map(dueDay)).size > 1 && { title: goods.expected(), show: dueDays },
     { title: common.status(), value: (row) => statusOf(row.lines)[0], show: (row) => badge(...statusOf(row.lines)) },
-    mayClose && { title: common.actions(), show: (row) => row.inTransit > 0 && closeRowAction(shipment, row) },
+    hasActions && {
+      title: common.actions(),
+      show: (row) => [
+        row.inTransit > 0 && closeRowAction(shipment, row),
+        isLost(row) && dialogAction("turned-up", goods.turnedUp(), () => openRecovery(shipment, row)),
+      ],
+    },
     { title: common.id(), value: (row) => row.lines.map(({ transferId }) => transferId).join(" "), isHidden: true },
   ];
 }

@@ -7,12 +7,15 @@ import { parseNumber } from "../../../shared/locale.js";
 import { REASONS } from "../../../shared/store-reasons.js";
 import { RequestError } from "../../../shared/transport.js";
 import { amount, decimalsOf, nameOf } from "../../data/catalog.js";
+import { costText } from "../../data/costs.js";
 import { isStale } from "../../data/failures.js";
 import { checkOnce } from "../../data/precondition.js";
-import { may } from "../../data/viewer.js";
+import { may, seesCosts } from "../../data/viewer.js";
+import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text as common } from "../../messages/messages-office.js";
+import { invoiceCostInput } from "../../parts/cost-fields.js";
 import { InputError, checkbox, choice, quantityInput } from "../../parts/fields.js";
 import { writeForm } from "../../parts/forms.js";
 import { action, banner, card, hint, page } from "../../parts/layout.js";
@@ -22,12 +25,15 @@ import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
 import { entryQuestions } from "../stock/entry-questions.js";
 import { noteDateField } from "../stock/note-date-field.js";
 import { receipt } from "./transfer-commands.js";
-import { fingerprint, isOnItsWay } from "./transfer-document.js";
+import { fingerprint, isOnItsWay, orderedCost } from "./transfer-document.js";
 import { routeOf, titleOf } from "./transfer-labels.js";
 import { documentUrl, documentWriter, readDocument } from "./transfer-records.js";
 
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
-/** @typedef {ItemRow & Record<"arrived" | "damaged", ReturnType<typeof quantityInput>> & { difference: HTMLElement }} Entry */
+/**
+ * @typedef {ItemRow & Record<"arrived" | "damaged", ReturnType<typeof quantityInput>>
+ *   & { cost?: ReturnType<typeof invoiceCostInput>, difference: HTMLElement }} Entry
+ */
 
 /** The confirmation of an excess names this many items. */
 const MOST_NAMED = 5;
@@ -43,12 +49,14 @@ function newEntry(row, earlier) {
   const arrived = quantityInput(row.itemId, earlier ? 0 : row.inTransit, text.arrivedOf({ item }));
   const damaged = quantityInput(row.itemId, null, text.damagedOf({ item }));
   Object.assign(damaged.control, { name: "damaged", required: false });
+  const cost = !row.lines[0].fromStoreId && seesCosts() ? invoiceCostInput(row.itemId) : undefined;
   const typed = earlier?.find(({ itemId }) => itemId === row.itemId);
   if (typed && fingerprint(typed.lines) === fingerprint(row.lines)) {
     arrived.control.value = typed.arrived.control.value;
     damaged.control.value = typed.damaged.control.value;
+    cost?.controls.forEach((control, at) => (control.value = typed.cost?.controls[at].value ?? ""));
   }
-  return { ...row, arrived, damaged, difference: h("span") };
+  return { ...row, arrived, damaged, cost, difference: h("span") };
 }
 
 /** @param {Entry} entry Negative if fewer units arrive than are on their way. */
@@ -66,7 +74,13 @@ function readEntry(entry) {
   const arrived = entry.arrived.read(0);
   const damaged = entry.damaged.control.value.trim() ? entry.damaged.read(0) : 0;
   if (damaged > arrived) throw new InputError(text.tooManyDamaged({ item: nameOf(entry.itemId) }), entry.damaged.control);
-  return { ...entry, arrived, damaged };
+  return { ...entry, arrived, damaged, cost: entry.cost?.read() };
+}
+
+/** @param {Entry} entry */
+function costCell({ cost, lines }) {
+  const ordered = costText(orderedCost(lines));
+  return [cost?.element ?? null, ordered && h("small", { class: "o-below" }, catalog.orderedAt({ cost: ordered }))];
 }
 
 /** @param {Entry[]} entries */
@@ -85,6 +99,7 @@ function entryTable(entries) {
       show: ({ lines, damaged }) =>
         lines.filter(isOnItsWay).every(({ fromBlockId }) => fromBlockId) ? text.arrivesBlocked() : damaged.element,
     },
+    ...(entries[0].cost ? [{ title: catalog.invoiceCost(), show: costCell }] : []),
     { title: text.difference(), show: ({ difference }) => difference },
   ];
   const { head, row } = tableParts(columns);
@@ -143,7 +158,7 @@ function receiptForm(shipment, transferId, entries, date) {
     if (changed.length === 0) throw new InputError(text.nothingArrived(), entries[0].arrived.control);
     if (!confirmation.checked && changed.some(({ arrived, inTransit }) => arrived > inTransit))
       throw new InputError(text.excessUnconfirmed(), confirmation);
-    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, timeOf: date.read }));
+    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, timeOf: date.read, cost: row.cost }));
     /** @type {import("../stock/entry-questions.js").Line[]} */
     const arriving = changed
       .filter(({ arrived }) => arrived > 0)

@@ -19,6 +19,7 @@ import { documentKey, documentOf, fingerprint, lineId } from "./transfer-documen
  * @typedef {import("./transfer-document.js").Header} Header
  * @typedef {import("./transfer-document.js").TransferDocument} TransferDocument
  * @typedef {import("./transfer-commands.js").Command} Command
+ * @typedef {{ time: string, cost: Transfer["cost"] }} Arrival
  */
 
 /** A receipt has up to three commands for each line, and they must fit one atomic batch. */
@@ -76,21 +77,26 @@ export async function wholeDocuments(parts) {
 }
 
 /**
- * When each item's goods arrived, oldest first. A transfer does not store that, so it comes from the latest movements of the first items.
- * @type {(shipment: TransferDocument) => Promise<Map<string, string[]>>}
+ * When each item's goods arrived and at what cost, oldest first. A transfer does not store that, so it comes from
+ * the latest movements of the first items.
+ * @type {(shipment: TransferDocument) => Promise<Map<string, Arrival[]>>}
  */
 export async function readArrivals({ header: { toStoreId: storeId }, rows }) {
   const unread = sees(storeId) ? rows.filter(({ received }) => received > 0).slice(0, MAX_DATED_ITEMS) : [];
-  const times = new Map();
+  const arrivals = new Map();
   /** @param {import("./transfer-document.js").ItemRow} row */
   async function read({ itemId, lines }) {
     const history = await readHistory({ storeId, itemId });
     const own = withoutReversed(history).filter(({ transferId }) => lines.some((line) => line.transferId === transferId));
     const moved = own.filter(({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN");
-    times.set(itemId, moved.map((it) => it.occurredAt ?? it.at).sort());
+    const found = moved.map((it) => ({ time: it.occurredAt ?? it.at, cost: it.cost }));
+    arrivals.set(
+      itemId,
+      found.sort((one, other) => Date.parse(one.time) - Date.parse(other.time)),
+    );
   }
   while (unread.length > 0) await Promise.all(unread.splice(0, CONCURRENT_READS).map(read));
-  return times;
+  return arrivals;
 }
 
 /** @type {(header: Header) => Promise<Transfer[]>} The first line of each revision. Their number is the next revision. */

@@ -5,14 +5,17 @@ import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { around } from "../../../shared/locale.js";
 import { isDevice, readKeys } from "../../data/api-keys.js";
+import { chainZone } from "../../data/chain-zone.js";
 import { may } from "../../data/viewer.js";
 import { text as homeText } from "../../messages/messages-office-attention.js";
+import { text as month } from "../../messages/messages-office-month.js";
 import { text as trading } from "../../messages/messages-office-trading.js";
 import { text as common } from "../../messages/messages-office.js";
 import { text as access } from "../../messages/setup/messages-office-access.js";
 import { text } from "../../messages/setup/messages-office-settings.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, banner, hint, page } from "../../parts/layout.js";
+import { zoneAction } from "../../parts/zone-form.js";
 import { openNewItem } from "../catalog/item-forms.js";
 import { openNewStore } from "../catalog/store-forms.js";
 
@@ -20,6 +23,12 @@ import { openNewStore } from "../catalog/store-forms.js";
 
 /** @type {(hasStores: boolean) => (Step | false)[]} */
 const openingSteps = (hasStores) => [
+  may.administer() && {
+    title: [month.timeZone(), chainZone()].filter(Boolean).join(": "),
+    detail: month.zoneExplained(),
+    isDone: chainZone() !== null,
+    controls: [zoneAction()],
+  },
   may.editCatalog() && {
     title: text.storesStep(),
     detail: text.storesStepDetail(),
@@ -79,3 +88,6 @@ export async function devicesReminder() {
   if (!may.manageKeys() || (await readKeys()).some(isDevice)) return null;
   return banner("good", text.nextStepDevices(), actionLink("/settings/devices", access.devices()));
 }
+
+/** For a chain that has skipped that step, or is older than it. */
+export const zoneReminder = () => may.administer() && !chainZone() && banner("warn", month.noZone(), zoneAction());

@@ -15,7 +15,7 @@ import { text } from "../../messages/messages-office.js";
 import { actionLink, page } from "../../parts/layout.js";
 import { isMovement, movementList } from "../../parts/movement-list.js";
 import { tableFrame, tableParts } from "../../parts/table.js";
-import { devicesReminder, firstSteps } from "./first-steps.js";
+import { devicesReminder, firstSteps, zoneReminder } from "./first-steps.js";
 import { healthCard, healthParts } from "./health-card.js";
 import { keyFigures } from "./key-figures.js";
 import { livePart } from "./live-part.js";
@@ -48,6 +48,7 @@ export async function homeScreen({ query, signal }) {
     keyFigures(readSales, rows > SMALL_CHAIN_ROWS, signal),
     salesChart(readSales, signal),
     problems(signal),
+    zoneReminder(),
     rows < Infinity && optional(devicesReminder),
     optional(() => latestMovements(requiredStore(query), signal)),
     warnings,

@@ -4,13 +4,13 @@
 import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { day, number } from "../../../shared/locale.js";
+import { instantOf } from "../../../shared/time-zone.js";
 import { request } from "../../data/client.js";
 import { seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-home.js";
 import { roundUp } from "../../parts/balance-chart.js";
 import { hint } from "../../parts/layout.js";
 import { link } from "../../parts/links.js";
-import { inOwnZone } from "../insight/report-parts.js";
 import { livePart } from "./live-part.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Report} Report */
@@ -26,15 +26,15 @@ const SHARED_MS = 10_000;
 
 /** Returns a function that reads the report of the last four weeks. */
 export function salesReader() {
-  /** @type {(timeZone: string | undefined, requests?: number) => Promise<Report>} */
-  async function read(timeZone, requests = 1) {
-    const report = await request("/report", { timeZone });
-    return report.complete || requests >= MOST_REQUESTS ? report : read(timeZone, requests + 1);
+  /** @type {(requests?: number) => Promise<Report>} */
+  async function read(requests = 1) {
+    const report = await request("/report");
+    return report.complete || requests >= MOST_REQUESTS ? report : read(requests + 1);
   }
   /** @type {{ at: number, report: Promise<Report> } | undefined} */
   let latest;
   return () => {
-    if (!latest || Date.now() - latest.at > SHARED_MS) latest = { at: Date.now(), report: inOwnZone(read) };
+    if (!latest || Date.now() - latest.at > SHARED_MS) latest = { at: Date.now(), report: read() };
     return latest.report;
   };
 }
@@ -60,7 +60,7 @@ function chart({ days, ledgerStartsAt }) {
   const step = roundUp(most / GRID_LINES);
   const steps = Math.ceil(most / step);
   const bars = days.map(({ date }, position) => {
-    const name = day(`${date}T12:00`);
+    const name = day(instantOf(`${date}T12:00`).getTime());
     const hasLabel = (days.length - 1 - position) % WEEK_DAYS === 0;
     // The content security policy forbids `patch` to copy a style attribute, so a changed bar has another key and is replaced.
     const bar = h("i", { "data-key": `${sold[position]} ${steps * step}` });

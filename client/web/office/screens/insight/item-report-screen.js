@@ -3,7 +3,7 @@
 
 import { emptyState } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
-import { dateTime } from "../../../shared/locale.js";
+import { pageZone } from "../../../shared/time-zone.js";
 import { amount, signed } from "../../data/catalog.js";
 import { separated } from "../../data/periods.js";
 import { listOf } from "../../data/sources.js";
@@ -13,10 +13,10 @@ import { listCard } from "../../lists/list-card.js";
 import { itemFigures, text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
 import { categoryFilter, storeFilter } from "../../parts/fields.js";
-import { banner, filterBar, page } from "../../parts/layout.js";
+import { filterBar, page } from "../../parts/layout.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
-import { inOwnZone, periodFilters, reportTabs, wrongDaysPage } from "./report-parts.js";
+import { chosenZone, periodFilters, reportTabs, unavailableBanner, wrongDaysPage } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").ItemMovements} Line */
 /** @typedef {keyof typeof itemFigures} Figure */
@@ -89,29 +89,25 @@ export async function itemReportScreen({ query }) {
     return page(common.reports(), {}, tabs, filterBar(store), h("div", { class: "o-card" }, emptyState("", text.chooseStoreFirst())));
 
   /** @type {Omit<import("../../../shared/api-types.d.ts").ItemReport, "items" | "next">} */
-  let period = { from: "", to: "" };
+  let period = { from: query.get("from") ?? "", to: query.get("to") ?? "", timeZone: chosenZone() ?? pageZone() };
   const filters = { storeId, from: query.get("from"), to: query.get("to"), category: query.get("category") };
   const category = await categoryFilter(query);
-  /** @param {string | undefined} timeZone */
-  const read = (timeZone) =>
-    listCard({
-      name: "item-balances",
-      subject: () => [storeId, period.from, period.to],
-      title: text.itemReport(),
-      about: text.balancesAbout(),
-      empty: text.noBalances(),
-      filters: [category],
-      source: listOf("/report/items", "items", { ...filters, timeZone }, "after", (found) => (period = found)),
-      items: (/** @type {Line} */ { itemId }) => [itemId],
-      columns: columns(storeId),
-    });
-  const list = await inOwnZone(read);
+  const list = await listCard({
+    name: "item-balances",
+    subject: () => [storeId, period.from, period.to],
+    title: text.itemReport(),
+    about: text.balancesAbout(),
+    empty: text.noBalances(),
+    filters: [category],
+    source: listOf("/report/items", "items", { ...filters, timeZone: chosenZone() }, "after", (found) => (period = found)),
+    items: (/** @type {Line} */ { itemId }) => [itemId],
+    columns: columns(storeId),
+  }).catch(unavailableBanner);
   return page(
     common.reports(),
     { detail: text.daysIn({ zone: period.timeZone ?? "UTC" }) },
     tabs,
     filterBar(store, ...periodFilters(period)),
-    period.ledgerStartsAt ? banner("warn", text.trimmedIntoOpening({ time: dateTime(period.ledgerStartsAt) })) : null,
     list,
   );
 }

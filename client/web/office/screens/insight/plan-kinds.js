@@ -6,6 +6,7 @@ import { countReasonText } from "../../../shared/count-reasons.js";
 import { h } from "../../../shared/elements.js";
 import { derivedUuid, newUuid } from "../../../shared/ids.js";
 import { number } from "../../../shared/locale.js";
+import { addDays, localDate } from "../../../shared/time-zone.js";
 import { RequestError } from "../../../shared/transport.js";
 import { amount, decimalsOf } from "../../data/catalog.js";
 import { at, find, write } from "../../data/client.js";
@@ -13,7 +14,7 @@ import { problemText } from "../../data/failures.js";
 import { may, seesCosts } from "../../data/viewer.js";
 import { countReasons, text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
-import { checkbox, choice, endOfDay, field, input, localTime, optional } from "../../parts/fields.js";
+import { checkbox, choice, endOfDay, field, input, optional } from "../../parts/fields.js";
 import { storeCell } from "../../parts/links.js";
 import { quantityColumn } from "../../parts/table.js";
 import { valueColumns } from "../../parts/total-columns.js";
@@ -87,7 +88,7 @@ const replenishment = () => ({
     const deliveries = lines.filter((line) => !line.fromStoreId);
     const transfers = lines.length - deliveries.length;
     const [date, supplier] = [
-      input("expected", { type: "date", required: true, value: localTime(new Date(Date.now() + 3 * 86_400_000)).slice(0, 10) }),
+      input("expected", { type: "date", required: true, value: addDays(localDate(Date.now()), 3) }),
       input("supplier", { maxlength: 120 }),
     ];
     const content = [

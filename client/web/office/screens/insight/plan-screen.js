@@ -3,6 +3,7 @@
 
 import { badge } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
+import { localDate } from "../../../shared/time-zone.js";
 import { RequestError } from "../../../shared/transport.js";
 import { loadItems, nameOf } from "../../data/catalog.js";
 import { failureText } from "../../data/failures.js";
@@ -12,7 +13,7 @@ import { requiredStore, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
 import { text as common } from "../../messages/messages-office.js";
-import { InputError, field, input, localTime, storeInput } from "../../parts/fields.js";
+import { InputError, field, input, storeInput } from "../../parts/fields.js";
 import { openDialog } from "../../parts/forms.js";
 import { failureDetails } from "../../parts/english.js";
 import { action, banner, card, page, tabs } from "../../parts/layout.js";
@@ -89,7 +90,7 @@ async function suggestions(kind, lines, notes) {
 
   function accept() {
     const chosen = selected();
-    const { content, accept: write } = kind.confirmation(chosen, localTime(new Date(plannedAt)).slice(0, 10));
+    const { content, accept: write } = kind.confirmation(chosen, localDate(plannedAt));
     /** @param {import("../../parts/forms.js").Attempt} attempt */
     async function act(attempt) {
       if (!attempt.isRetry && Date.now() - plannedAt > PLAN_LIFETIME_MINUTES * 60_000)

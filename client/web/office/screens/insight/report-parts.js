@@ -5,8 +5,9 @@ import { emptyState } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
 import { monthName } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
+import { isKnownZone, localDate } from "../../../shared/time-zone.js";
 import { RequestError } from "../../../shared/transport.js";
-import { filterBy } from "../../app/router.js";
+import { filterBy, refresh } from "../../app/router.js";
 import { MAX_AGE_DAYS, isReportable, monthOf } from "../../data/periods.js";
 import { seesCosts } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-insight.js";
@@ -15,6 +16,7 @@ import { text as month } from "../../messages/messages-office-month.js";
 import { text as common } from "../../messages/messages-office.js";
 import { field, select, textFilter } from "../../parts/fields.js";
 import { action, banner, filterBar, page, tabs } from "../../parts/layout.js";
+import { zoneInput } from "../../parts/zone-form.js";
 
 /** @typedef {import("../../app/router.js").Page} Page */
 /** @typedef {{ from: string, to: string }} Days */
@@ -22,16 +24,13 @@ import { action, banner, filterBar, page, tabs } from "../../parts/layout.js";
 /** The months whose first day is always within `MAX_AGE_DAYS`. */
 const OFFERED_MONTHS = 12;
 
-const knownZones = () => ["UTC", ...Intl.supportedValuesOf("timeZone").filter((zone) => zone !== "UTC")];
-
-/** The zone that the address names, for somebody who works far from the stores, and otherwise the browser's. */
-function ownZone() {
+/** The zone that the address names. Without one, the cluster reports in the chain's. */
+export function chosenZone() {
   const chosen = new URLSearchParams(location.search).get("zone");
-  return chosen && knownZones().includes(chosen) ? chosen : Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return chosen && isKnownZone(chosen) ? chosen : undefined;
 }
 
-/** Swedish writes dates as `2026-12-31`. */
-export const today = () => new Date().toLocaleDateString("sv", { timeZone: ownZone() });
+export const today = () => localDate(Date.now(), chosenZone());
 
 /** @type {(current: string, query: URLSearchParams) => HTMLElement | false} The store and the days carry over to the next report. */
 export function reportTabs(current, query) {
@@ -78,11 +77,7 @@ export function monthFilter({ from, to }) {
 
 /** @param {string} chosen */
 export function zoneFilter(chosen) {
-  const control = select(
-    "zone",
-    [...new Set([chosen, ...knownZones()])].map((zone) => [zone, zone]),
-    chosen,
-  );
+  const control = zoneInput(chosen);
   control.addEventListener("change", () => filterBy({ zone: control.value }));
   return field(month.timeZone(), control);
 }
@@ -100,12 +95,12 @@ export const noCostsPage = (path, query) =>
   page(common.reports(), {}, reportTabs(path, query), h("div", { class: "o-card" }, emptyState("", month.noCosts())));
 
 /**
- * Reads a report in the viewer's time zone, or in UTC if the nodes do not know that zone.
- * @template T
- * @param {(timeZone: string | undefined) => Promise<T>} read
+ * Explains why the ledger cannot give a report, and throws any other `error` again. The screen keeps its filters, which may help.
+ * @param {unknown} error
  */
-export const inOwnZone = (read) =>
-  read(ownZone()).catch((error) => {
-    if (error instanceof RequestError && error.status === 400) return read(undefined);
-    throw error;
-  });
+export function unavailableBanner(error) {
+  const code = error instanceof RequestError && error.code;
+  if (code === "cursor_compacted") return banner("warn", month.ledgerTrimmed());
+  if (code !== "ledger_rebuilding") throw error;
+  return banner("warn", month.booksRebuilding(), action("retry", common.tryAgain(), refresh));
+}

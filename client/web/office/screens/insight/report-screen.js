@@ -5,6 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { dateTime, day, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { reasonText } from "../../../shared/store-reasons.js";
+import { instantOf } from "../../../shared/time-zone.js";
 import { refresh } from "../../app/router.js";
 import { request } from "../../data/client.js";
 import { seesCosts } from "../../data/viewer.js";
@@ -16,7 +17,7 @@ import { action, banner, card, figures, filterBar, hint, page, sideBySide } from
 import { link } from "../../parts/links.js";
 import { itemColumns, quantityColumn, storeColumn } from "../../parts/table.js";
 import { currencyColumns, moneyLines, unitColumns, unitLines, valueColumns } from "../../parts/total-columns.js";
-import { inOwnZone, periodFilters, reportTabs, wrongDaysPage } from "./report-parts.js";
+import { chosenZone, periodFilters, reportTabs, wrongDaysPage } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Report} Report */
 /** @typedef {import("../../../shared/api-types.d.ts").ReportFigures} Figures */
@@ -80,10 +81,10 @@ export async function reportScreen({ query }) {
   const refusal = wrongDaysPage("/reports", query);
   if (refusal) return refusal;
   const store = query.get("store") ?? "";
-  const report = await inOwnZone((timeZone) => read({ storeId: store, from: query.get("from"), to: query.get("to"), timeZone }));
+  const report = await read({ storeId: store, from: query.get("from"), to: query.get("to"), timeZone: chosenZone() });
   const { total, complete } = report;
   const subject = () => [store, report.from, report.to];
-  const noon = (/** @type {string} */ date) => new Date(`${date}T12:00`).getTime();
+  const noon = (/** @type {string} */ date) => instantOf(`${date}T12:00`).getTime();
   const [filter, stores, days, losses, items] = await Promise.all([
     storeFilter(store),
     listCard({

@@ -1,20 +1,21 @@
 // @ts-check
 // The value of the stock at cost on a day, by store and by category, and that of the goods in transit.
 
-import { dateTime, number } from "../../../shared/locale.js";
+import { number } from "../../../shared/locale.js";
+import { pageZone } from "../../../shared/time-zone.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { folded } from "../../data/stores.js";
 import { sumByCurrency, sumOfStock } from "../../data/totals.js";
 import { seesCosts } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-insight.js";
-import { text as month } from "../../messages/messages-office-month.js";
+import { explanations, lines, text as month } from "../../messages/messages-office-month.js";
 import { text as common } from "../../messages/messages-office.js";
 import { storeFilter, textFilter } from "../../parts/fields.js";
-import { banner, figures, filterBar, hint, page } from "../../parts/layout.js";
+import { figures, filterBar, hint, page } from "../../parts/layout.js";
 import { storeColumn } from "../../parts/table.js";
 import { currencyColumns, moneyLines, unitColumns, unitLines } from "../../parts/total-columns.js";
-import { inOwnZone, noCostsPage, reportTabs, today } from "./report-parts.js";
+import { chosenZone, noCostsPage, reportTabs, today, unavailableBanner } from "./report-parts.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").StoreValue} StoreValue */
 /** @typedef {import("../../../shared/api-types.d.ts").CategoryValue} CategoryValue */
@@ -34,6 +35,7 @@ const valueList = (names, source, keys, otherValues = []) =>
     columns: [
       ...keys,
       ...currencyColumns(text.valueAtCost(), source, ({ value }) => value),
+      ...(source.some((part) => negativeValue(part).length > 0) ? currencyColumns(lines.negativeClosing(), source, negativeValue) : []),
       ...otherValues,
       ...unitColumns(common.onHand(), source, ({ onHand }) => onHand),
       { title: text.stockedItems(), value: ({ items }) => items, isNumber: true },
@@ -56,6 +58,9 @@ function sumByCategory(parts) {
     .map(([, group]) => ({ category: group[0].category, ...sumOfStock(group) }));
 }
 
+/** @param {Pick<StoreValue, "negativeValue">} part */
+const negativeValue = (part) => part.negativeValue ?? [];
+
 /** @param {StoreValue} store */
 const inTransit = (store) => store.inTransit?.value ?? [];
 
@@ -68,38 +73,35 @@ export async function stockValueScreen({ query }) {
   const [storeId, chosen] = [query.get("store") ?? "", query.get("at")];
   // Today's value needs no history.
   const at = chosen && chosen < today() ? chosen : undefined;
-  /** @type {{ zone?: string, ledgerStartsAt?: string | null }} */
-  let report = {};
-  /** @type {StoreValue[]} */
-  const stores = await inOwnZone((zone) => {
-    const filters = { storeId, at, timeZone: at && zone };
-    return readAll(
-      listOf("/report/stock-value", "stores", filters, "after", (found) => (report = { ...found, zone })),
-      Infinity,
-    );
-  });
   const day = new URLSearchParams({ at: at ?? today() });
+  const filters = filterBar(await storeFilter(storeId), textFilter("at", month.valueOn(), day, { type: "date", max: today() }));
+  const heading = { detail: text.valueExplained({ zone: chosenZone() ?? pageZone() }) };
+  const tabs = reportTabs("/reports/stock-value", query);
+  /** @type {import("../../data/sources.js").Source<StoreValue>} */
+  const source = listOf("/report/stock-value", "stores", { storeId, at, timeZone: at && chosenZone() });
+  const stores = await readAll(source, Infinity).catch(unavailableBanner);
+  if (!Array.isArray(stores)) return page(common.reports(), heading, tabs, filters, stores);
   const subject = () => [storeId, at ?? today()];
   const transitColumns = [...currencyColumns(month.inTransit(), stores, inTransit), ...currencyColumns(month.total(), stores, withTransit)];
   const withoutCost = stores.reduce((sum, store) => sum + store.itemsWithoutCost + (store.inTransit?.itemsWithoutCost ?? 0), 0);
   const parts = stores.flatMap((store) => store.categories.map((category) => ({ ...category, storeId: store.storeId })));
   const total = sumOfStock(stores);
+  const negative = negativeValue(total);
   const store = storeColumn((/** @type {{ storeId: string }} */ record) => record.storeId);
   const category = { title: common.category(), value: (/** @type {CategoryValue} */ record) => record.category ?? text.noCategory() };
-  const [filter, ...lists] = await Promise.all([
-    storeFilter(storeId),
+  const lists = await Promise.all([
     stores.length > 1 && valueList({ name: "value-stores", title: text.byStore(), subject }, stores, [store], transitColumns),
     stores.length > 1 && valueList({ name: "value-categories", title: text.byCategory(), subject }, sumByCategory(parts), [category]),
     valueList({ name: "stock-value", title: text.byStoreAndCategory(), subject }, parts, [store, category]),
   ]);
   return page(
     common.reports(),
-    { detail: text.valueExplained({ zone: report.zone ?? "UTC" }) },
-    reportTabs("/reports/stock-value", query),
-    filterBar(filter, textFilter("at", month.valueOn(), day, { type: "date", max: today() })),
-    report.ledgerStartsAt ? banner("warn", month.trimmedValue({ time: dateTime(report.ledgerStartsAt) })) : null,
+    heading,
+    tabs,
+    filters,
     figures([
       [text.valueAtCost(), moneyLines(total.value)],
+      negative.length > 0 && [lines.negativeClosing(), moneyLines(negative), "bad"],
       [month.inTransit(), moneyLines(sumByCurrency(stores.flatMap(inTransit)))],
       [month.totalWithTransit(), moneyLines(sumByCurrency(stores.flatMap(withTransit)))],
       [common.onHand(), unitLines(total.onHand)],
@@ -107,7 +109,7 @@ export async function stockValueScreen({ query }) {
       [text.withoutCost(), number(withoutCost), withoutCost > 0 && "warn"],
       [text.belowZero(), number(total.negativeItems), total.negativeItems > 0 && "bad"],
     ]),
-    hint(text.countsExplained()),
+    hint(text.countsExplained(), negative.length > 0 && ` ${explanations.negativeClosing()}`),
     ...lists,
   );
 }

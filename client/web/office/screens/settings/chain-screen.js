@@ -3,15 +3,18 @@
 
 import { h } from "../../../shared/elements.js";
 import { number, parseNumber } from "../../../shared/locale.js";
+import { chainZone } from "../../data/chain-zone.js";
 import { request, write } from "../../data/client.js";
 import { checkUnchanged } from "../../data/precondition.js";
 import { may } from "../../data/viewer.js";
 import { text as catalog } from "../../messages/messages-office-catalog.js";
+import { text as month } from "../../messages/messages-office-month.js";
 import { text as common } from "../../messages/messages-office.js";
 import { text } from "../../messages/setup/messages-office-settings.js";
 import { InputError, checkbox, choice, field, input, optional } from "../../parts/fields.js";
 import { dialogAction, openDialog } from "../../parts/forms.js";
 import { card, hint, sideBySide } from "../../parts/layout.js";
+import { zoneAction } from "../../parts/zone-form.js";
 import { settingsPage } from "./settings-page.js";
 
 /** @typedef {{ requireKnownStores?: number, defaultOrderTtlMs?: number, defaultHoldTtlMs?: number, maxTtlMs: number }} ChainSettings */
@@ -39,7 +42,11 @@ export async function chainScreen() {
     return card(label(), h("p", {}, ms ? text.minutes({ minutes: inMinutes(ms) }) : text.noLimit()), hint(about()));
   });
   return settingsPage(
-    [may.administer() && dialogAction("edit-chain", catalog.edit(), () => openChainSettings(config), "primary")],
+    [
+      may.administer() && zoneAction(),
+      may.administer() && dialogAction("edit-chain", catalog.edit(), () => openChainSettings(config), "primary"),
+    ],
+    card(month.timeZone(), h("p", {}, chainZone() ?? month.noZone()), hint(month.zoneExplained())),
     card(text.knownStores(), h("p", {}, config.requireKnownStores ? text.on() : text.off()), hint(text.knownStoresHint())),
     sideBySide(...deadlines),
   );

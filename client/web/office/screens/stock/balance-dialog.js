@@ -7,6 +7,7 @@ import { h } from "../../../shared/elements.js";
 import { lastCountMs } from "../../../shared/questions.js";
 import { amount, decimalsOf, entryOf, nameOf, signed } from "../../data/catalog.js";
 import { at, request, write } from "../../data/client.js";
+import { exactCostOf, minorOfOne } from "../../data/costs.js";
 import { staleError } from "../../data/failures.js";
 import { isStopped } from "../../data/off-sale.js";
 import { storeName } from "../../data/stores.js";
@@ -76,7 +77,8 @@ function questionOf({ isCorrection }, before, after) {
   const { itemId } = before;
   const decimals = decimalsOf(itemId);
   const units = after.onHand - before.onHand || before.blocked - after.blocked || after.sellable - before.sellable;
-  const valueMinor = (Math.abs(units) / 10 ** decimals) * (entryOf(itemId)?.cost?.amountMinor ?? 0);
+  const cost = exactCostOf(entryOf(itemId));
+  const valueMinor = cost ? (Math.abs(units) / 10 ** decimals) * minorOfOne(cost) : 0;
   const breaksPromises = before.reserved > before.blocked && after.available < Math.min(0, before.available);
   const warnings = [
     isCorrection && valueMinor >= LARGE_VALUE_MINOR && text.largeValue({ change: signed(units, itemId) }),

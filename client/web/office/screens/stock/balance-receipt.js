@@ -4,11 +4,15 @@
 import { h } from "../../../shared/elements.js";
 import { day } from "../../../shared/locale.js";
 import { amount } from "../../data/catalog.js";
+import { costText } from "../../data/costs.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
+import { seesCosts } from "../../data/viewer.js";
+import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
 import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
+import { invoiceCostInput } from "../../parts/cost-fields.js";
 import { InputError, choice, field, input, optional, quantityInput, radio } from "../../parts/fields.js";
 import { banner } from "../../parts/layout.js";
 import { receipt } from "../goods/transfer-commands.js";
@@ -26,7 +30,7 @@ const inbound = ({ storeId, itemId }, status) =>
 /** @type {(control: HTMLInputElement, transfer: Transfer) => HTMLElement} */
 function deliveryChoice(control, transfer) {
   const { itemId, inTransit, supplier, fromStoreId, expectedAt } = transfer;
-  const details = [supplier ?? (fromStoreId && storeName(fromStoreId)), expectedAt && day(expectedAt)];
+  const details = [supplier ?? (fromStoreId && storeName(fromStoreId)), expectedAt && day(expectedAt), costText(transfer.cost)];
   return choice(
     control,
     text.partOfDelivery({ name: numberOf(transfer), amount: amount(inTransit, itemId) }),
@@ -41,12 +45,19 @@ export async function openReceipt(opened) {
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   const referenceField = field(goods.referenceOptional(), reference);
+  const cost = invoiceCostInput(itemId);
+  const costField = field(catalog.invoiceCost(), cost.element, catalog.invoiceCostHint());
   const options = expected.map(({ transferId }) => radio("delivery", transferId));
   const separate = radio("delivery", "", expected.length === 0);
   const chosen = () => expected.find((_, index) => options[index].checked);
+  function showFields() {
+    referenceField.hidden = !separate.checked;
+    // Goods from another store are no purchase.
+    costField.hidden = Boolean(chosen()?.fromStoreId);
+  }
   const choices = h(
     "fieldset",
-    { onchange: () => (referenceField.hidden = !separate.checked) },
+    { onchange: showFields },
     h("legend", {}, text.whichDelivery()),
     expected.map((transfer, index) => deliveryChoice(options[index], transfer)),
     choice(separate, text.separateGoods(), text.separateGoodsHint()),
@@ -55,8 +66,18 @@ export async function openReceipt(opened) {
   function command() {
     const transfer = chosen();
     if (!transfer && !separate.checked) throw new InputError(text.chooseDelivery(), options[0]);
-    if (transfer) return receipt({ lines: [transfer] }, qty.read())[0];
-    return { op: "receive", storeId, itemId, qty: qty.read(), kind: "DELIVERY", reference: optional(reference), reporter: "STAFF" };
+    const invoiced = costField.hidden ? undefined : (cost.read() ?? undefined);
+    if (transfer) return receipt({ lines: [transfer] }, qty.read(), { cost: invoiced })[0];
+    return {
+      op: "receive",
+      storeId,
+      itemId,
+      qty: qty.read(),
+      kind: "DELIVERY",
+      reference: optional(reference),
+      reporter: "STAFF",
+      cost: invoiced,
+    };
   }
   openBalanceDialog(opened, {
     title: text.receive(),
@@ -65,6 +86,7 @@ export async function openReceipt(opened) {
       expected.length > 0 && [banner("warn", text.alreadyExpected({ amount: amount(opened.incoming, itemId) })), choices],
       field(common.quantity(), qty.element),
       referenceField,
+      seesCosts() && costField,
     ],
     effect: ({ onHand, blocked }) => ({ onHand: onHand + qty.read(), blocked: chosen()?.fromBlockId ? blocked + qty.read() : blocked }),
     command,

@@ -5,6 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { canBeId } from "../../../shared/ids.js";
 import { parseNumber } from "../../../shared/locale.js";
 import { text as viewText } from "../../../shared/messages/messages-view.js";
+import { instantOf } from "../../../shared/time-zone.js";
 import { RequestError } from "../../../shared/transport.js";
 import { decimalsOf, entryOf, identify, loadItems, nameOf } from "../../data/catalog.js";
 import { at, write } from "../../data/client.js";
@@ -101,7 +102,7 @@ async function readPasted(control) {
 /** @type {(control: HTMLInputElement, openedAt: string) => string | undefined} */
 function readTime(control, openedAt) {
   if (!control.value) return undefined;
-  const time = new Date(control.value).getTime();
+  const time = instantOf(control.value).getTime();
   const isInRange = time <= Date.now() && time >= Date.parse(openedAt) - MAX_AGE_DAYS * DAY_MS;
   if (!isInRange) throw new InputError(text.badCountTime({ days: MAX_AGE_DAYS }), control);
   return new Date(time).toISOString();

@@ -22,12 +22,12 @@ const UNITS: [(&str, u8); 5] = [("kg", 3), ("L", 2), ("m.", 1), ("g", 0), ("caja
 const TIMES: [&str; 3] = ["2040-03-04T23:00:00Z", "2040-07-01T09:30:15.250Z", "2040-10-28T01:30:00Z"];
 
 const STOCK: &[&str] = &["import --mode set", "import"];
-const STORES: &[&str] = &["store import --time-zone Europe/Madrid"];
+const STORES: &[&str] = &["store import"];
 const TRANSFERS: &[&str] = &[
-    "transfer import --time-zone Europe/Madrid --as requests",
-    "transfer import --time-zone Europe/Madrid --as shipments",
-    "transfer import --time-zone Europe/Madrid --as deliveries",
-    "transfer import --time-zone Europe/Madrid --as supplier-returns",
+    "transfer import --as requests",
+    "transfer import --as shipments",
+    "transfer import --as deliveries",
+    "transfer import --as supplier-returns",
 ];
 
 fn text(rng: &mut Rng) -> String {
@@ -69,6 +69,7 @@ impl Chain {
         println!("seed {seed}");
         let mut cluster = Cluster::start_with_auth(1, &[]).await;
         let (http, dir) = (cluster.leader_http().await, tempfile::tempdir().unwrap());
+        put(&http, "/time-zone", json!({"timeZone": ZONE})).await.expect(200);
         let cli = Cli::new(&current_bin(), &cluster, dir.path());
         let chain = Self {
             cluster,
@@ -214,7 +215,7 @@ async fn a_download_that_is_uploaded_again_changes_nothing() {
         let chain = Chain::generate(seed).await;
         let office = Office::start(&chain.cluster, &[]).await;
         let Some(desk) = Desk::start(&office.url("")).await else { return };
-        desk.browser.command("Emulation.setTimezoneOverride", json!({"timezoneId": ZONE})).await;
+        desk.browser.command("Emulation.setTimezoneOverride", json!({"timezoneId": "Asia/Tokyo"})).await;
         desk.open("/").await;
         desk.sign_in(ADMIN_KEY).await;
         let (store, set) = (path_segment(chain.stores[0]), &STOCK[..1]);

@@ -160,6 +160,7 @@ async fn a_preview_shows_a_cost_date_and_the_next_upload_does_not_inherit_it() {
     let set_date = "const date = document.querySelector('[name=cost-from]');
         date.value = '2021-12-01';
         document.querySelector('[name=catalog-only]').checked = true;
+        document.querySelector('[name=replace-later-costs]').checked = true;
         date.dispatchEvent(new Event('change', {bubbles: true}));";
     for is_applied in [false, true] {
         desk.open("/upload").await;

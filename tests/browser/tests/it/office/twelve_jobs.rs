@@ -169,8 +169,7 @@ async fn compare_home_with_the_api(desk: &Desk, chain: &Sample) {
         casseroles +=
             chain.get(&format!("{rows}prefix=K-2006")).await["rows"][0]["onHand"].as_i64().unwrap_or(0);
     }
-    let zone = desk.browser.run("return Intl.DateTimeFormat().resolvedOptions().timeZone;").await;
-    let report = chain.get(&format!("/report?timeZone={}", zone.as_str().unwrap())).await;
+    let report = chain.get("/report").await;
     let sold = report["total"]["soldItems"].as_i64().unwrap();
     let open = listed(&chain.get("/orders?status=OPEN").await, "orders").len();
     assert_eq!(desk.count(".o-bars li").await, 28);
