@@ -194,7 +194,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; expires?: boolean | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; ifVersion?: number | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; expires?: boolean | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; failed?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; refundKey?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; reacquire?: boolean | null; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { addCodes?: ItemCode[]; attributes?: AttributeChanges | null; category?: Reference | null; codes?: ItemCode[] | null; components?: Component[] | null; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "patchCatalogItem"; removeCodes?: Code[]; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; expires?: boolean | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { cost?: ItemCost | null; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; ifVersion?: number | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; expires?: boolean | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; failed?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; refundKey?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; reacquire?: boolean | null; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; cost?: ItemCost | null; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; cost?: ItemCost | null; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { cost?: ItemCost | null; expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { addCodes?: ItemCode[]; attributes?: AttributeChanges | null; category?: Reference | null; codes?: ItemCode[] | null; components?: Component[] | null; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "patchCatalogItem"; removeCodes?: Code[]; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; cost?: ItemCost | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -291,7 +291,7 @@ export interface components {
       correction?: boolean;
       /** The current cost. If absent, it stays as it is. Null removes it. */
       cost?: ItemCost | null;
-      /** The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed cost applies from now. */
+      /** The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed period. If absent, a changed cost applies from now. */
       costFrom?: string | null;
       /** If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
@@ -299,6 +299,8 @@ export interface components {
       keepQuantities?: boolean;
       /** The name that people know the item by. */
       name?: ItemName | null;
+      /** Whether a cost with `costFrom` takes the place of all later ones. */
+      replaceLaterCosts?: boolean;
       /** Who supplies the item. If absent, it stays as it is. Null removes it. */
       supplier?: Reference | null;
       /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
@@ -316,10 +318,12 @@ export interface components {
       codes: CatalogCode[];
       /** The contents of a kit. It is empty for an item that is stocked itself. */
       components: CatalogComponent[];
-      /** The current cost. A role without costs and a store's copy do not get it. */
+      /** The current cost of one, rounded to a minor unit. A role without costs and a store's copy do not get it. */
       cost?: ItemCost | null;
       /** Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden. */
       costHistory?: DatedCost[];
+      /** The same without rounding, if it is stated for more than one or is a closed period's average. */
+      exactCost?: ItemCost | null;
       /** The item. */
       itemId: ItemId;
       /** Present while the item has a launch of its own. */
@@ -340,6 +344,8 @@ export interface components {
       uncataloged?: boolean;
       /** How files, tills and pages state the item's quantities, if not as whole pieces. */
       unit?: Unit | null;
+      /** Present if the item's quantities have been converted from whole numbers. */
+      unitConversion?: UnitConversion | null;
       /** The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out. */
       version?: number | null;
     };
@@ -377,7 +383,7 @@ export interface components {
       correction?: boolean;
       /** The current cost. */
       cost?: ItemCost | null;
-      /** The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed cost applies from now. */
+      /** The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed period. If absent, a changed cost applies from now. */
       costFrom?: string | null;
       /** If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
@@ -387,6 +393,8 @@ export interface components {
       name?: ItemName | null;
       /** Barcodes to remove, if the item has them, before any are added. */
       removeCodes?: Code[];
+      /** Whether a cost with `costFrom` takes the place of all later ones. */
+      replaceLaterCosts?: boolean;
       /** Who supplies the item. */
       supplier?: Reference | null;
       /** False for a bag, a fee or a gift card, whose events move nothing. A new item is tracked. */
@@ -416,10 +424,17 @@ export interface components {
       itemsWithoutCost: number;
       /** Those of them whose balance is negative, which lowers `value`. */
       negativeItems: number;
+      /** The part of `value` that comes from those rows. Absent if there is none. */
+      negativeValue?: Money[];
       /** The quantities by unit. */
       onHand: UnitTotal[];
       /** The value by currency. */
       value: Money[];
+    };
+    /** The time zone in which the chain's days begin and end. */
+    ChainTimeZone: {
+      /** Its IANA name, or null until it is set. */
+      timeZone: string | null;
     };
     /** Records that a dispute was won. The refunds that its chargeback withdrew become due again. */
     ChargebackReversal: {
@@ -607,8 +622,10 @@ export interface components {
     Cursor: string;
     /** One of an item's costs, which applied until the next. */
     DatedCost: {
-      /** The cost. Absent if it was removed at that time. */
+      /** The rounded cost of one. Absent if it was removed at that time. */
       cost?: ItemCost | null;
+      /** The cost as it was stated, if that is for more than one. */
+      exactCost?: ItemCost | null;
       /** The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970. */
       from: string;
     };
@@ -773,8 +790,8 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 10,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it. - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do. - `unit_conflict`: The item has quantities whose meaning would change with its unit. - `weight_required`: The item is weighed, and neither its label nor the event states a weight. - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many. - `item_merged`: The id is an alias, so it takes no row and no catalog entry. - `store_not_monitored`: The store sends no heartbeats, so no agent would learn of the change. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment" | "unknown_run" | "merge_conflict" | "unit_conflict" | "weight_required" | "invalid_scale_label" | "item_merged" | "store_not_monitored";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The version of the row, order or catalog entry differs from `expectedVersion` or `ifVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units, or with the `cause` `LINES_CHANGED`, a checkout's basket differs from its `expectedLines`. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 10,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, need too many item and store pairs. `limit` has the number. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it. - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do. - `period_conflict`: The period cannot be closed or reopened now. `detail` says why. - `period_closed`: A cost is dated into a closed period. - `unit_conflict`: The item has quantities whose meaning would change with its unit. - `weight_required`: The item is weighed, and neither its label nor the event states a weight. - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many. - `item_merged`: The id is an alias, so it takes no row and no catalog entry. - `store_not_monitored`: The store sends no heartbeats, so no agent would learn of the change. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment" | "unknown_run" | "merge_conflict" | "period_conflict" | "period_closed" | "unit_conflict" | "weight_required" | "invalid_scale_label" | "item_merged" | "store_not_monitored";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
     /** Units of one item that the store handed over. */
@@ -1074,12 +1091,14 @@ export interface components {
       /** The number of units that one scan stands for, such as 12 for a case. The default is 1. */
       qty?: Quantity | null;
     };
-    /** The cost of a piece, or of one whole unit such as a kilogram. */
+    /** The cost of one or more pieces, or of whole units such as kilograms. */
     ItemCost: {
       /** The amount in minor units, such as cents. */
       amountMinor: number;
       /** The ISO 4217 code of the currency. */
       currency: Currency;
+      /** The number of pieces or whole units that the amount buys, as in 12.00 per 24. The default is 1. */
+      per?: Quantity | null;
     };
     /** An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     ItemId: string;
@@ -1092,7 +1111,7 @@ export interface components {
       /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
       into: ItemId;
     };
-    /** One item of an item report. It includes the items that were merged into it. */
+    /** One item of an item report. It includes the items that had been merged into it by the last day. */
     ItemMovements: {
       /** Its category. */
       category?: Reference | null;
@@ -1177,11 +1196,9 @@ export interface components {
       from: string;
       /** The items that have any figure, oldest row first. A page can be short or empty, and still have a `next`. */
       items: ItemMovements[];
-      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`. */
-      ledgerStartsAt?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
-      /** The time zone of the days, if the request named one. Otherwise they are in UTC. */
+      /** The time zone of the days, if the request or the chain has one. Otherwise they are in UTC. */
       timeZone?: string | null;
       /** The last day. */
       to: string;
@@ -1399,6 +1416,8 @@ export interface components {
       committed?: number | null;
       /** The sequence number of the movement that this one reverses or cancels. */
       corrects?: number | null;
+      /** For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs. */
+      cost?: ItemCost | null;
       /** For a count: the units that were counted. Absent on records from before release 0.4. */
       counted?: number | null;
       /** The id that the store assigned to the event that caused the movement. */
@@ -1741,10 +1760,17 @@ export interface components {
       /** Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty. */
       withdrawn?: boolean;
     };
+    /** Sets the chain's time zone. */
+    NewTimeZone: {
+      /** An IANA name, such as `Europe/Madrid`. */
+      timeZone: Reference;
+    };
     /** Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an `expectedAt` or a `supplier`. */
     NewTransfer: {
       /** Whether the goods of a transfer between stores arrive in the same step. */
       atOnce?: boolean;
+      /** The cost at which a supplier's goods were ordered. Receipts that state none are booked at it. */
+      cost?: ItemCost | null;
       /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
       expectedAt?: string | null;
       /** A block whose units are shipped. They are not incoming, and arrive in a new block. */
@@ -2038,22 +2064,68 @@ export interface components {
     };
     /** The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     PaymentId: string;
+    /** The days between two closes. */
+    Period: {
+      /** When its close began. */
+      closedAt: string;
+      /** Who closed it. */
+      closedBy?: Actor | null;
+      /** The first day. Absent for the first period, which has no start. */
+      from?: string | null;
+      /** The time of the ledger's oldest record, in RFC 3339, if the period's earlier ones were trimmed before its close. */
+      ledgerStartsAt?: string | null;
+      /** How much of its close is done, from 0 to 100. */
+      progressPercent: number;
+      /** The last ledger record that its totals include. */
+      seq: number;
+      /** How far it is closed. */
+      status: PeriodStatus;
+      /** The last day. */
+      through: string;
+      /** The chain's time zone when the period was closed. */
+      timeZone: string;
+    };
+    /** Closes the days since the last close, for the whole chain. */
+    PeriodClose: {
+      /** Whether to close although the ledger is trimmed into the period. The trimmed movements then count as `earlierPeriods`. */
+      acceptDataLoss?: boolean;
+      /** The last day, such as `2026-12-31`. It must have ended in the chain's time zone. */
+      through: string;
+    };
+    /** The chain's periods. */
+    PeriodList: {
+      /** The periods, oldest first. All but the last are closed. */
+      periods: Period[];
+      /** The chain's time zone, or null until it is set. */
+      timeZone: string | null;
+    };
+    /** Reopens the last period. */
+    PeriodReopening: {
+      /** Its last day, such as `2026-12-31`. */
+      through: string;
+    };
     /** One page of the stores' opening values, movements and closing values in a period. */
     PeriodReport: {
+      /** True if the days are one or more whole closed periods. Such a report never changes. */
+      closed?: boolean;
+      /** The last closed day, if the days are not a closed period and there is one. */
+      closedThrough?: string | null;
       /** The first day, such as `2026-12-01`. */
       from: string;
-      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier movements are then part of `opening`. */
+      /** The time of the oldest record, in RFC 3339, if a period was closed after its earlier records had been trimmed. */
       ledgerStartsAt?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: string | null;
-      /** The stores, ordered by id. A large store can continue on the next page, so add up the entries with one `storeId`. */
+      /** The stores, ordered by id. A page can be short, and still have a `next`. */
       stores: StorePeriod[];
       /** The time zone of the days. */
       timeZone: string;
       /** The last day. */
       to: string;
     };
-    /** A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening + received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing. For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing. */
+    /** How far a period is closed. - `CLOSING`: The leader is computing its totals. - `CLOSED`: Its report never changes. - `REOPENING`: It is about to leave the list. */
+    PeriodStatus: "CLOSING" | "CLOSED" | "REOPENING";
+    /** A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. A receipt has its invoice cost, if it states one. opening + earlierPeriods + received − priceVariance + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing. For the whole chain, inTransitOpening + inTransitEarlierPeriods + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing. */
     PeriodValue: {
       /** The stock on hand after the last day. */
       closing: number;
@@ -2061,10 +2133,14 @@ export interface components {
       corrected: number;
       /** The ISO 4217 code of the currency. */
       currency: Currency;
+      /** The value of the entries that were dated into closed periods after their close. */
+      earlierPeriods: number;
       /** Stock that counts found beyond the records. */
       found: number;
       /** The goods on their way to the store after the last day. */
       inTransitClosing: number;
+      /** The same for the goods in transit. */
+      inTransitEarlierPeriods: number;
       /** The goods on their way to the store before the first day. */
       inTransitOpening: number;
       /** The change in the value of those goods that comes from changed costs. */
@@ -2073,10 +2149,14 @@ export interface components {
       lost: number;
       /** Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance. */
       lostInTransit: number;
+      /** The part of `closing` that comes from negative balances. */
+      negativeClosing: number;
       /** The stock on hand before the first day. */
       opening: number;
       /** The part of `corrected` with which new rows began. */
       openingStock: number;
+      /** How much more the invoices have charged than the items' costs. */
+      priceVariance: number;
       /** Deliveries from suppliers. */
       received: number;
       /** Returns from customers. */
@@ -2326,6 +2406,8 @@ export interface components {
     Reason: string;
     /** Records a receipt of goods. */
     Receive: {
+      /** The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`. */
+      cost?: ItemCost | null;
       /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
       eventId?: EventId | null;
       /** `DELIVERY` (the default) or `RETURN`. */
@@ -2347,8 +2429,10 @@ export interface components {
     };
     /** Records the receipt of a transfer at its destination. */
     ReceiveTransfer: {
-      /** Whether `qty` may exceed what is in transit. All of it is booked. */
+      /** Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked. */
       allowExcess?: boolean;
+      /** The invoice cost of a supplier's goods. Defaults to the delivery's. */
+      cost?: ItemCost | null;
       /** If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that this reporter has yet to report. */
       ifOpenQty?: number | null;
       /** If given, the request is refused unless this is still the transfer's `version`. */
@@ -3163,6 +3247,12 @@ export interface components {
         query?: { after?: number; limit?: number; consistency?: Consistency; };
         response: RowPage;
       };
+      "GET /periods": {
+        query?: { consistency?: Consistency; };
+        response: PeriodList;
+      };
+      "POST /periods/close": { body: PeriodClose; response: PeriodList; };
+      "POST /periods/reopen": { body: PeriodReopening; response: PeriodList; };
       "GET /readyz": {
         query?: { verbose?: "" | "true"; };
         response: Ready;
@@ -3312,6 +3402,11 @@ export interface components {
         query?: { secrets?: "0" | "1"; consistency?: Consistency; };
         response: Subscription;
       };
+      "GET /time-zone": {
+        query?: { consistency?: Consistency; };
+        response: ChainTimeZone;
+      };
+      "PUT /time-zone": { body: NewTimeZone; response: ChainTimeZone; };
       "GET /transfers": {
         query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; source?: "SUPPLIER" | "STORE"; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED" | "REQUESTED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; contains?: ItemName; order?: "oldest" | "newest"; since?: string; until?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: TransferPage;
@@ -3893,6 +3988,8 @@ export interface components {
       itemsWithoutCost: number;
       /** Those of them whose balance is negative, which lowers `value`. */
       negativeItems: number;
+      /** The part of `value` that comes from those rows. Absent if there is none. */
+      negativeValue?: Money[];
       /** The quantities by unit. */
       onHand: UnitTotal[];
       /** The value by currency. */
@@ -3902,8 +3999,6 @@ export interface components {
     StockValueReport: {
       /** The time of the value, in RFC 3339, if the request named one. */
       at?: string | null;
-      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time. */
-      ledgerStartsAt?: string | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: StoreId | null;
       /** The stores, ordered by id. A page can be short, and still have a `next`. */
@@ -3986,7 +4081,7 @@ export interface components {
     StocktakeLine: {
       /** The sum of its tallies, or null if it has none. */
       counted: number | null;
-      /** When its count occurs, in RFC 3339. Absent if it has no tally. */
+      /** When its count occurs, in RFC 3339. Absent for an uncounted row, unless a tally precedes `openedAt`. */
       countedAt?: string | null;
       /** What the books had at the time of the count. Absent if the count is superseded or has failed. */
       expected?: number | null;
@@ -4166,6 +4261,8 @@ export interface components {
       bookEntry?: boolean | null;
       /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
       code?: Code | null;
+      /** The invoice cost of a `RECEIPT`. Its `per` counts pieces or whole units, even if `code` stands for a case. */
+      cost?: ItemCost | null;
       counted?: number | null;
       /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. */
       delta?: number | null;
@@ -4303,6 +4400,8 @@ export interface components {
       itemsWithoutCost: number;
       /** Those of them whose balance is negative, which lowers `value`. */
       negativeItems: number;
+      /** The part of `value` that comes from those rows. Absent if there is none. */
+      negativeValue?: Money[];
       /** The quantities by unit. */
       onHand: UnitTotal[];
       /** The store. */
@@ -4420,6 +4519,8 @@ export interface components {
     Transfer: {
       /** For goods from a block, the `holdId` of the block that their latest arrival created. */
       blockId?: string | null;
+      /** The cost at which a supplier's goods were ordered. Only reads have it, for the roles that see costs. */
+      cost?: ItemCost | null;
       /** When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement. */
       createdAt?: string | null;
       /** The part of `received` that arrived beyond `qty`. Absent if there is none. */
@@ -4450,7 +4551,7 @@ export interface components {
       returned: number;
       /** When the goods left the source store, in RFC 3339. Absent if that was before model version 11. */
       shippedAt?: string | null;
-      /** The quantity written off because it will never arrive. */
+      /** The quantity written off because it did not arrive, less what has turned up since. */
       shortfall: number;
       /** `SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request. */
       status: string;
@@ -4463,8 +4564,10 @@ export interface components {
       /** A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5. */
       version?: number | null;
     };
-    /** Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required. */
+    /** Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required. */
     TransferChange: {
+      /** The new cost of a supplier's delivery. The units that have arrived keep theirs. */
+      cost?: ItemCost | null;
       /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
       expectedAt?: string | null;
       /** If given, the request is refused unless this is still the transfer's `version`. */
@@ -4491,7 +4594,7 @@ export interface components {
       /** The oldest sequence number to keep. */
       before: number;
     };
-    /** What posting does with the rows that nobody has tallied. - `KEEP`: Their balances stay. - `ZERO`: They are counted as empty at the opening. Goods that have arrived since then stay. */
+    /** What posting does with the rows that nobody has tallied. - `KEEP`: Their balances stay. - `ZERO`: They are counted as empty at the opening, or at the first tally if that is earlier. Goods that have arrived since then stay. */
     Uncounted: "KEEP" | "ZERO";
     /** How people state a quantity. With `kg` and 3 decimals, a quantity of 350 is 0.350 kg. */
     Unit: {
@@ -4499,6 +4602,13 @@ export interface components {
       decimals: number;
       /** The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`. */
       name: ItemName;
+    };
+    /** An item's change from whole numbers to a unit with decimals, as from 9 to 9.000 kg. */
+    UnitConversion: {
+      /** The last ledger record whose quantities are in whole numbers. */
+      afterSeq: number;
+      /** The number by which those quantities are multiplied to read them in the item's unit. */
+      factor: number;
     };
     /** The total quantity of the items that share a unit. */
     UnitTotal: {
@@ -4619,6 +4729,7 @@ export type CatalogPatch = components['schemas']['CatalogPatch'];
 export type Category = components['schemas']['Category'];
 export type CategoryList = components['schemas']['CategoryList'];
 export type CategoryValue = components['schemas']['CategoryValue'];
+export type ChainTimeZone = components['schemas']['ChainTimeZone'];
 export type ChargebackReversal = components['schemas']['ChargebackReversal'];
 export type CheckedNode = components['schemas']['CheckedNode'];
 export type Close = components['schemas']['Close'];
@@ -4746,6 +4857,7 @@ export type NewStocktake = components['schemas']['NewStocktake'];
 export type NewStopSale = components['schemas']['NewStopSale'];
 export type NewSubscription = components['schemas']['NewSubscription'];
 export type NewTally = components['schemas']['NewTally'];
+export type NewTimeZone = components['schemas']['NewTimeZone'];
 export type NewTransfer = components['schemas']['NewTransfer'];
 export type NodeState = components['schemas']['NodeState'];
 export type Nodes = components['schemas']['Nodes'];
@@ -4767,7 +4879,12 @@ export type Owner = components['schemas']['Owner'];
 export type PayOrder = components['schemas']['PayOrder'];
 export type Payment = components['schemas']['Payment'];
 export type PaymentId = components['schemas']['PaymentId'];
+export type Period = components['schemas']['Period'];
+export type PeriodClose = components['schemas']['PeriodClose'];
+export type PeriodList = components['schemas']['PeriodList'];
+export type PeriodReopening = components['schemas']['PeriodReopening'];
 export type PeriodReport = components['schemas']['PeriodReport'];
+export type PeriodStatus = components['schemas']['PeriodStatus'];
 export type PeriodValue = components['schemas']['PeriodValue'];
 export type PickLine = components['schemas']['PickLine'];
 export type Place = components['schemas']['Place'];
@@ -4896,6 +5013,7 @@ export type TransferPage = components['schemas']['TransferPage'];
 export type TrimLedger = components['schemas']['TrimLedger'];
 export type Uncounted = components['schemas']['Uncounted'];
 export type Unit = components['schemas']['Unit'];
+export type UnitConversion = components['schemas']['UnitConversion'];
 export type UnitTotal = components['schemas']['UnitTotal'];
 export type UnknownPair = components['schemas']['UnknownPair'];
 export type UpcomingItem = components['schemas']['UpcomingItem'];

@@ -613,8 +613,7 @@ export class Methods extends BaseClient {
 
   /**
    * Iterates by id over the caller's stores, with their opening values, movements, revaluation and closing values
-   * in a period. Add up the entries of a store that has several. State both days, or midnight can move the period
-   * between two pages.
+   * in a period. State both days, or midnight can move the period between two pages.
    */
   periodReport(query: ListQuery<"GET /report/period"> = {}, options?: ReadOptions): Paginated<api.StorePeriod, api.PeriodReport> {
     return this.list("GET /report/period", { query }, (page) => page.stores, options);
@@ -634,6 +633,37 @@ export class Methods extends BaseClient {
    */
   itemReport(query: ListQuery<"GET /report/items"> & { storeId: string }, options?: ReadOptions): Paginated<api.ItemMovements, api.ItemReport> {
     return this.list("GET /report/items", { query }, (page) => page.items, options);
+  }
+
+  /** Returns the chain's time zone, which is null until it is set. Dates are then in UTC. */
+  timeZone(options?: ReadOptions): Promise<api.ChainTimeZone> {
+    return this.read("GET /time-zone", {}, options);
+  }
+
+  /** Sets the chain's time zone, by its IANA name. Closed periods keep theirs. */
+  setTimeZone(body: api.NewTimeZone, options?: WriteOptions): Promise<api.ChainTimeZone> {
+    return this.write("PUT /time-zone", { body }, "key", options);
+  }
+
+  /** Returns the closed periods, oldest first, with the progress of one that is being closed or reopened. */
+  periods(options?: ReadOptions): Promise<api.PeriodList> {
+    return this.read("GET /periods", {}, options);
+  }
+
+  /**
+   * Starts to close the days since the last close, for the whole chain. Call `periods()` until the last one is
+   * `CLOSED`.
+   */
+  closePeriod(body: api.PeriodClose, options?: WriteOptions): Promise<api.PeriodList> {
+    return this.write("POST /periods/close", { body }, "key", options);
+  }
+
+  /**
+   * Starts to reopen the last period, which `through` names. It is `REOPENING` until it leaves the list of
+   * `periods()`.
+   */
+  reopenPeriod(body: api.PeriodReopening, options?: WriteOptions): Promise<api.PeriodList> {
+    return this.write("POST /periods/reopen", { body }, "key", options);
   }
 
   /** Subscribes a URL to a store's movements or to order events, or rotates the secret of `subscriptionId`. */

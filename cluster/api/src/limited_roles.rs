@@ -4,8 +4,8 @@
 use holdfast_model::{RoleName, Roles};
 
 use crate::routes::{
-    Access, AvailabilityRoute, BatchRoute, CatalogRoute, DlqRoute, EventRoute, KeyRoute, RegistryRoute,
-    StockRoute, StoreRoute, ViewRoute,
+    Access, AvailabilityRoute, BatchRoute, CatalogRoute, DlqRoute, EventRoute, KeyRoute, PeriodRoute,
+    RegistryRoute, StockRoute, StoreRoute, ViewRoute,
 };
 use crate::writes;
 
@@ -16,6 +16,7 @@ const BROWSE: &[Access] = &[
     CatalogRoute::List.access(),
     CatalogRoute::Get.access(),
     CatalogRoute::ScaleLabels.access(),
+    PeriodRoute::TimeZone.access(),
     CatalogRoute::Categories.access(),
     CatalogRoute::OffSale.access(),
 ];

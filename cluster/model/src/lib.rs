@@ -120,9 +120,9 @@ pub use types::stores::reporter::{Reported, Reporter};
 pub use types::stores::stocktake::{
     CountResult, Counter, CounterReport, CounterStatus, LineCursor, MAX_COUNTERS, MAX_ITEM_TALLIES,
     MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES,
-    MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, Moment, Repetition, STOCKTAKE_RETENTION_MS,
-    StocktakeAction, StocktakeLimit, StocktakeLine, StocktakeRefusal, StocktakeScope, StocktakeStatus,
-    StocktakeView, Tally, TallyFault, TallyRequest, Uncounted,
+    MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_AGE_MS, MAX_TALLY_QTY, Moment, Repetition,
+    STOCKTAKE_RETENTION_MS, StocktakeAction, StocktakeLimit, StocktakeLine, StocktakeRefusal, StocktakeScope,
+    StocktakeStatus, StocktakeView, Tally, TallyFault, TallyRequest, Uncounted,
 };
 pub use types::stores::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
 pub use types::values::api_key::{

@@ -219,7 +219,7 @@ rules! {
     receipts_have_references: 11,
     /// Goods that turn up after their transfer was closed take its shortfall back, and a transfer's excess is marked as no purchase.
     lost_goods_turn_up: 11,
-    /// Uncounted rows are counted as empty at a stocktake's first tally, if that precedes its opening.
+    /// Uncounted rows are counted as empty at a stocktake's first tally, which can precede its opening by 35 days.
     zeroing_follows_tallies: 11,
     /// An agreement stores in UTC when it was recorded.
     fixed_agreement_times: 11,

@@ -213,7 +213,7 @@ fn the_books_are_the_same_through_saves_crashes_and_corruption() {
     }
     // Books that are never saved have no condensed blocks.
     let unsaved_dir = tempfile::tempdir().unwrap();
-    let expected = [0, 12, 30, 50]
+    let expected = [-1, 12, 30, 50]
         .map(|day| (day, figures(&LedgerSummary::new(unsaved_dir.path()), &chain, day).unwrap()));
     assert_eq!([expected[0].1.opening_stock, expected[2].1.sold], [1000, 30]);
     chain.reads.set(0);
@@ -349,7 +349,9 @@ fn an_upgrade_keeps_the_days_that_a_trimmed_ledger_cannot_rebuild() {
     };
     assert_eq!(counts(&chain), 3);
     let summaries = dir.path().join(SUMMARIES_DIR);
-    std::fs::rename(summaries.join("one-3"), summaries.join("one-2")).unwrap();
     chain.trimmed = chain.ledger.len() as u64 - 1;
-    assert_eq!(counts(&chain), 3);
+    for previous in ["one-2", "one-3"] {
+        std::fs::rename(summaries.join("one-4"), summaries.join(previous)).unwrap();
+        assert_eq!(counts(&chain), 3);
+    }
 }

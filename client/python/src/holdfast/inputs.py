@@ -220,33 +220,6 @@ class BatchCommandSale(TypedDict):
     storeId: ReadOnly[StoreId | UUID]
 
 
-class BatchCommandReceive(TypedDict):
-    """Records a receipt of goods."""
-
-    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
-    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    itemId: ReadOnly[ItemId | UUID]
-    kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
-    """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
-    op: ReadOnly[Literal["receive"]]
-    qty: ReadOnly[Quantity]
-    """The quantity received."""
-    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
-    reason: ReadOnly[NotRequired[Reason | None]]
-    """A free-text reason."""
-    reference: ReadOnly[NotRequired[Reference | UUID | None]]
-    """An external reference, such as a document number."""
-    reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once."""
-    runId: ReadOnly[NotRequired[RunId | UUID | None]]
-    """The import that this request belongs to. A retry may name another."""
-    storeId: ReadOnly[StoreId | UUID]
-
-
 class BatchCommandPolicy(TypedDict):
     """Changes a row's policy. An absent member stays unchanged."""
 
@@ -468,42 +441,6 @@ class BatchCommandDismissRefund(TypedDict):
     """One of the order's `heldRefunds` or `refunds`."""
 
 
-class BatchCommandTransfer(TypedDict):
-    """
-    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
-    `expectedAt` or a `supplier`.
-    """
-
-    atOnce: ReadOnly[NotRequired[bool]]
-    """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
-    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
-    """The source store, whose stock the transfer takes."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    itemId: ReadOnly[ItemId | UUID]
-    """The item to send."""
-    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
-    op: ReadOnly[Literal["transfer"]]
-    qty: ReadOnly[Quantity]
-    """The number of units."""
-    reason: ReadOnly[NotRequired[Reason | None]]
-    """A free-text reason."""
-    reference: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The business document behind the transfer, such as a purchase order."""
-    requested: ReadOnly[NotRequired[bool]]
-    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
-    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
-    """The name of the supplier of a delivery."""
-    toStoreId: ReadOnly[StoreId | UUID]
-    """The destination store."""
-    transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
-    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
-
-
 class BatchCommandShipTransfer(TypedDict):
     """Ships the goods of a requested transfer."""
 
@@ -515,43 +452,6 @@ class BatchCommandShipTransfer(TypedDict):
     op: ReadOnly[Literal["shipTransfer"]]
     qty: ReadOnly[NotRequired[int | None]]
     """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
-    transferId: ReadOnly[TransferId | UUID]
-
-
-class BatchCommandReceiveTransfer(TypedDict):
-    """Records the receipt of a transfer at its destination."""
-
-    allowExcess: ReadOnly[NotRequired[bool]]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    ifOpenQty: ReadOnly[NotRequired[int | None]]
-    """
-    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
-    this reporter has yet to report.
-    """
-    ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`."""
-    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
-    op: ReadOnly[Literal["receiveTransfer"]]
-    qty: ReadOnly[NotRequired[Quantity | None]]
-    """The quantity received. Defaults to everything still in transit."""
-    reporter: ReadOnly[NotRequired[Reporter | None]]
-    """The reporting system. Goods that several of them report count once."""
-    transferId: ReadOnly[TransferId | UUID]
-
-
-class BatchCommandChangeTransfer(TypedDict):
-    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
-
-    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
-    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
-    idempotencyKey: ReadOnly[NotRequired[str | None]]
-    ifVersion: ReadOnly[NotRequired[int | None]]
-    """If given, the request is refused unless this is still the transfer's `version`."""
-    op: ReadOnly[Literal["changeTransfer"]]
-    qty: ReadOnly[NotRequired[Quantity | None]]
-    """The new total of a supplier's delivery, which includes the units that have arrived."""
     transferId: ReadOnly[TransferId | UUID]
 
 
@@ -1110,6 +1010,13 @@ class NewTally(TypedDict):
     """Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty."""
 
 
+class NewTimeZone(TypedDict):
+    """Sets the chain's time zone."""
+
+    timeZone: ReadOnly[Reference | UUID]
+    """An IANA name, such as `Europe/Madrid`."""
+
+
 class NewTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -1118,6 +1025,8 @@ class NewTransfer(TypedDict):
 
     atOnce: ReadOnly[NotRequired[bool]]
     """Whether the goods of a transfer between stores arrive in the same step."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
     fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
@@ -1199,6 +1108,8 @@ class PickLine(TypedDict):
 class Receive(TypedDict):
     """Records a receipt of goods."""
 
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
@@ -1223,7 +1134,9 @@ class ReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
     allowExcess: ReadOnly[NotRequired[bool]]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The invoice cost of a supplier's goods. Defaults to the delivery's."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """
     If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
@@ -1407,8 +1320,10 @@ class StoreChange(TypedDict):
 
 
 class TransferChange(TypedDict):
-    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
+    """Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required."""
 
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The new cost of a supplier's delivery. The units that have arrived keep theirs."""
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -1553,6 +1468,35 @@ class BatchCommandWriteOff(TypedDict):
     """The business document behind the change."""
     toSupplier: ReadOnly[NotRequired[bool]]
     """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
+
+
+class BatchCommandReceive(TypedDict):
+    """Records a receipt of goods."""
+
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: ReadOnly[Literal["receive"]]
+    qty: ReadOnly[Quantity]
+    """The quantity received."""
+    qtyCounts: ReadOnly[NotRequired[QtyCounts | None]]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """The reporting system. Goods that several of them report count once."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
+    storeId: ReadOnly[StoreId | UUID]
 
 
 class BatchCommandPlaceOrder(TypedDict):
@@ -1788,6 +1732,85 @@ class BatchCommandPickOrder(TypedDict):
     orderId: ReadOnly[OrderId | UUID]
 
 
+class BatchCommandTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: ReadOnly[NotRequired[bool]]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
+    fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The source store, whose stock the transfer takes."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    """The item to send."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
+    op: ReadOnly[Literal["transfer"]]
+    qty: ReadOnly[Quantity]
+    """The number of units."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the transfer, such as a purchase order."""
+    requested: ReadOnly[NotRequired[bool]]
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
+    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The name of the supplier of a delivery."""
+    toStoreId: ReadOnly[StoreId | UUID]
+    """The destination store."""
+    transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: ReadOnly[NotRequired[bool]]
+    """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
+    op: ReadOnly[Literal["receiveTransfer"]]
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The quantity received. Defaults to everything still in transit."""
+    reporter: ReadOnly[NotRequired[Reporter | None]]
+    """The reporting system. Goods that several of them report count once."""
+    transferId: ReadOnly[TransferId | UUID]
+
+
+class BatchCommandChangeTransfer(TypedDict):
+    """Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required."""
+
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The new cost of a supplier's delivery. The units that have arrived keep theirs."""
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    op: ReadOnly[Literal["changeTransfer"]]
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
+    transferId: ReadOnly[TransferId | UUID]
+
+
 class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
@@ -1805,8 +1828,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -1817,6 +1840,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     op: ReadOnly[Literal["putCatalogItem"]]
+    replaceLaterCosts: ReadOnly[NotRequired[bool]]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: ReadOnly[NotRequired[bool | None]]
@@ -1844,8 +1869,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     """The current cost."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
@@ -1858,6 +1883,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     op: ReadOnly[Literal["patchCatalogItem"]]
     removeCodes: ReadOnly[NotRequired[list[Code]]]
     """Barcodes to remove, if the item has them, before any are added."""
+    replaceLaterCosts: ReadOnly[NotRequired[bool]]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """Who supplies the item."""
     tracked: ReadOnly[NotRequired[bool | None]]
@@ -1903,6 +1930,8 @@ class BatchCommandStoreEvent(TypedDict):
     """Whether a `COUNT` only restates the books."""
     code: ReadOnly[NotRequired[Code | None]]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
+    cost: ReadOnly[NotRequired[ItemCost | None]]
+    """The invoice cost of a `RECEIPT`. Its `per` counts pieces or whole units, even if `code` stands for a case."""
     counted: ReadOnly[NotRequired[int | None]]
     delta: ReadOnly[NotRequired[int | None]]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
@@ -2072,8 +2101,8 @@ class CatalogEntry(TypedDict):
     """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -2081,6 +2110,8 @@ class CatalogEntry(TypedDict):
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
+    replaceLaterCosts: ReadOnly[NotRequired[bool]]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: ReadOnly[NotRequired[bool | None]]
@@ -2108,8 +2139,8 @@ class CatalogPatch(TypedDict):
     """The current cost."""
     costFrom: ReadOnly[NotRequired[str | datetime | None]]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -2119,6 +2150,8 @@ class CatalogPatch(TypedDict):
     """The name that people know the item by."""
     removeCodes: ReadOnly[NotRequired[list[Code]]]
     """Barcodes to remove, if the item has them, before any are added."""
+    replaceLaterCosts: ReadOnly[NotRequired[bool]]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: ReadOnly[NotRequired[Reference | UUID | None]]
     """Who supplies the item."""
     tracked: ReadOnly[NotRequired[bool | None]]

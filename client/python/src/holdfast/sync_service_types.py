@@ -167,6 +167,8 @@ type ErrorCode = Literal[
     "invalid_enrolment",
     "unknown_run",
     "merge_conflict",
+    "period_conflict",
+    "period_closed",
     "unit_conflict",
     "weight_required",
     "invalid_scale_label",
@@ -296,6 +298,8 @@ request may have taken effect.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
 - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
 - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
+- `period_conflict`: The period cannot be closed or reopened now. `detail` says why.
+- `period_closed`: A cost is dated into a closed period.
 - `unit_conflict`: The item has quantities whose meaning would change with its unit.
 - `weight_required`: The item is weighed, and neither its label nor the event states a weight.
 - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many.
@@ -349,16 +353,6 @@ class IncomingTransfer(TypedDict):
     """The destination store."""
     transferId: str
     """The transfer."""
-
-
-@final
-class ItemCost(TypedDict):
-    """The cost of a piece, or of one whole unit such as a kilogram."""
-
-    amountMinor: int
-    """The amount in minor units, such as cents."""
-    currency: Currency
-    """The ISO 4217 code of the currency."""
 
 
 type ItemId = str
@@ -437,137 +431,6 @@ class Live(TypedDict):
 
 type Metadata = dict[str, str]
 """The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters."""
-
-
-@final
-class Movement(TypedDict):
-    """A ledger record of one change to one stock row."""
-
-    actor: NotRequired[str | None]
-    """The actor that sent the command."""
-    alreadyCounted: NotRequired[bool]
-    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
-    at: str
-    """When it was committed, in RFC 3339. `seq` gives the order."""
-    available: int
-    """The row's available quantity after the movement."""
-    backorderLimit: NotRequired[int | None]
-    """The backorder limit that a policy change set."""
-    blocked: NotRequired[int | None]
-    """The row's blocked quantity after the movement. Absent if it is 0."""
-    bookEntry: NotRequired[bool]
-    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
-    committed: NotRequired[int | None]
-    """The row's committed quantity after the movement. Absent if it is 0."""
-    corrects: NotRequired[int | None]
-    """The sequence number of the movement that this one reverses or cancels."""
-    counted: NotRequired[int | None]
-    """For a count: the units that were counted. Absent on records from before release 0.4."""
-    eventId: NotRequired[str | None]
-    """The id that the store assigned to the event that caused the movement."""
-    firstSeq: NotRequired[int | None]
-    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
-    holdId: NotRequired[str | None]
-    """The hold that caused the movement."""
-    incoming: NotRequired[IncomingTransfer | None]
-    """For a movement of a transfer, what is still in transit, and to which store."""
-    itemId: str
-    """The item of the row that changed."""
-    kind: str
-    """
-    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
-    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
-    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
-    """
-    lowStockAt: NotRequired[int | None]
-    """The row's low-stock level after the movement. Absent if it has none."""
-    occurredAt: NotRequired[str | None]
-    """
-    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
-    applies. A reversal has the time of its original.
-    """
-    onHand: int
-    """The row's quantity on hand after the movement."""
-    orderId: NotRequired[str | None]
-    """The order that the hold belongs to, or that the units were returned from."""
-    preordered: NotRequired[int | None]
-    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
-    prevSeq: int
-    """The sequence number of the row's previous movement, or 0 if this is the first."""
-    qty: int
-    """The number of units that the movement concerns. Its meaning depends on `kind`."""
-    reason: NotRequired[str | None]
-    """A free-text reason."""
-    reasonCode: NotRequired[str | None]
-    """
-    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
-    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
-    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
-    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
-    """
-    receiptKind: NotRequired[str | None]
-    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
-    reference: NotRequired[str | None]
-    """An external reference, such as a document number."""
-    reporter: NotRequired[str | None]
-    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
-    reserved: int
-    """The row's reserved quantity after the movement."""
-    reversedKind: NotRequired[str | None]
-    """For `REVERSED`: the kind of that movement."""
-    reversesSeq: NotRequired[int | None]
-    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
-    runId: NotRequired[str | None]
-    """The import or the stocktake that booked the movement."""
-    safetyStock: NotRequired[int | None]
-    """The safety stock that a policy change set."""
-    sellable: NotRequired[int | None]
-    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
-    seq: int
-    """The record's sequence number in the ledger."""
-    signalBasis: NotRequired[str | None]
-    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
-    signals: NotRequired[list[str]]
-    """
-    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
-    `LOW_STOCK_CLEARED`. Absent if there are none.
-    """
-    staff: NotRequired[str | None]
-    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
-    storeId: str
-    """The store of the row that changed."""
-    superseded: NotRequired[bool]
-    """For a count: true if the row had a later count already, so that this one changed nothing."""
-    transferId: NotRequired[str | None]
-    """The transfer that caused the movement."""
-    version: int
-    """The row's version after the movement."""
-
-
-@final
-class MovementsBody(TypedDict):
-    """A store's next movements."""
-
-    after: str
-    """The `cursor` of the previous message. Any other value means a gap."""
-    cursor: str
-    """The feed cursor after this message."""
-    movements: list[Movement]
-    """The movements, oldest first. Deduplicate them by `seq`."""
-    storeId: str
-    """The store whose stock moved."""
-
-
-@final
-class MovementsMessage(TypedDict):
-    """The `stock.movements` webhook message."""
-
-    data: MovementsBody
-    timestamp: str
-    """When the message was built, in RFC 3339."""
-    type: Literal["stock.movements"]
 
 
 @final
@@ -908,6 +771,16 @@ class Unit(TypedDict):
 
 
 @final
+class UnitConversion(TypedDict):
+    """An item's change from whole numbers to a unit with decimals, as from 9 to 9.000 kg."""
+
+    afterSeq: int
+    """The last ledger record whose quantities are in whole numbers."""
+    factor: int
+    """The number by which those quantities are multiplied to read them in the item's unit."""
+
+
+@final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
 
@@ -998,15 +871,6 @@ class ClusterPosition(TypedDict):
     """The sequence number of the last ledger record."""
 
 
-DatedCost = TypedDict(
-    "DatedCost",
-    {
-        "cost": NotRequired[ItemCost | None],
-        "from": str,
-    },
-)
-
-
 @final
 class EventLine(TypedDict):
     """Units of one item that the store handed over."""
@@ -1018,6 +882,151 @@ class EventLine(TypedDict):
     qty: Quantity
     storeId: NotRequired[StoreId | None]
     """If given, it must be the reporting store."""
+
+
+@final
+class ItemCost(TypedDict):
+    """The cost of one or more pieces, or of whole units such as kilograms."""
+
+    amountMinor: int
+    """The amount in minor units, such as cents."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+    per: NotRequired[Quantity | None]
+    """The number of pieces or whole units that the amount buys, as in 12.00 per 24. The default is 1."""
+
+
+@final
+class Movement(TypedDict):
+    """A ledger record of one change to one stock row."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    alreadyCounted: NotRequired[bool]
+    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    available: int
+    """The row's available quantity after the movement."""
+    backorderLimit: NotRequired[int | None]
+    """The backorder limit that a policy change set."""
+    blocked: NotRequired[int | None]
+    """The row's blocked quantity after the movement. Absent if it is 0."""
+    bookEntry: NotRequired[bool]
+    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
+    committed: NotRequired[int | None]
+    """The row's committed quantity after the movement. Absent if it is 0."""
+    corrects: NotRequired[int | None]
+    """The sequence number of the movement that this one reverses or cancels."""
+    cost: NotRequired[ItemCost | None]
+    """For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs."""
+    counted: NotRequired[int | None]
+    """For a count: the units that were counted. Absent on records from before release 0.4."""
+    eventId: NotRequired[str | None]
+    """The id that the store assigned to the event that caused the movement."""
+    firstSeq: NotRequired[int | None]
+    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
+    holdId: NotRequired[str | None]
+    """The hold that caused the movement."""
+    incoming: NotRequired[IncomingTransfer | None]
+    """For a movement of a transfer, what is still in transit, and to which store."""
+    itemId: str
+    """The item of the row that changed."""
+    kind: str
+    """
+    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
+    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
+    """
+    lowStockAt: NotRequired[int | None]
+    """The row's low-stock level after the movement. Absent if it has none."""
+    occurredAt: NotRequired[str | None]
+    """
+    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+    applies. A reversal has the time of its original.
+    """
+    onHand: int
+    """The row's quantity on hand after the movement."""
+    orderId: NotRequired[str | None]
+    """The order that the hold belongs to, or that the units were returned from."""
+    preordered: NotRequired[int | None]
+    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
+    prevSeq: int
+    """The sequence number of the row's previous movement, or 0 if this is the first."""
+    qty: int
+    """The number of units that the movement concerns. Its meaning depends on `kind`."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    reasonCode: NotRequired[str | None]
+    """
+    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
+    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
+    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
+    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
+    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
+    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
+    """
+    receiptKind: NotRequired[str | None]
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
+    reference: NotRequired[str | None]
+    """An external reference, such as a document number."""
+    reporter: NotRequired[str | None]
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
+    reserved: int
+    """The row's reserved quantity after the movement."""
+    reversedKind: NotRequired[str | None]
+    """For `REVERSED`: the kind of that movement."""
+    reversesSeq: NotRequired[int | None]
+    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
+    runId: NotRequired[str | None]
+    """The import or the stocktake that booked the movement."""
+    safetyStock: NotRequired[int | None]
+    """The safety stock that a policy change set."""
+    sellable: NotRequired[int | None]
+    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
+    signals: NotRequired[list[str]]
+    """
+    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+    `LOW_STOCK_CLEARED`. Absent if there are none.
+    """
+    staff: NotRequired[str | None]
+    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
+    storeId: str
+    """The store of the row that changed."""
+    superseded: NotRequired[bool]
+    """For a count: true if the row had a later count already, so that this one changed nothing."""
+    transferId: NotRequired[str | None]
+    """The transfer that caused the movement."""
+    version: int
+    """The row's version after the movement."""
+
+
+@final
+class MovementsBody(TypedDict):
+    """A store's next movements."""
+
+    after: str
+    """The `cursor` of the previous message. Any other value means a gap."""
+    cursor: str
+    """The feed cursor after this message."""
+    movements: list[Movement]
+    """The movements, oldest first. Deduplicate them by `seq`."""
+    storeId: str
+    """The store whose stock moved."""
+
+
+@final
+class MovementsMessage(TypedDict):
+    """The `stock.movements` webhook message."""
+
+    data: MovementsBody
+    timestamp: str
+    """When the message was built, in RFC 3339."""
+    type: Literal["stock.movements"]
 
 
 @final
@@ -1388,6 +1397,8 @@ class StoreEvent(TypedDict):
     """Whether a `COUNT` only restates the books."""
     code: NotRequired[Code | None]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a `RECEIPT`. Its `per` counts pieces or whole units, even if `code` stands for a case."""
     counted: NotRequired[int | None]
     delta: NotRequired[int | None]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
@@ -1486,63 +1497,14 @@ class AgentReport(TypedDict):
     """The agent's release."""
 
 
-@final
-class CatalogItem(TypedDict):
-    """An item's catalog entry."""
-
-    attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour."""
-    category: NotRequired[Reference | None]
-    """The group of goods that it belongs to."""
-    codes: list[CatalogCode]
-    """The barcodes, as they were put."""
-    components: list[CatalogComponent]
-    """The contents of a kit. It is empty for an item that is stocked itself."""
-    cost: NotRequired[ItemCost | None]
-    """The current cost. A role without costs and a store's copy do not get it."""
-    costHistory: NotRequired[list[DatedCost]]
-    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
-    itemId: ItemId
-    """The item."""
-    launch: NotRequired[Launch | None]
-    """Present while the item has a launch of its own."""
-    mergedInto: NotRequired[ItemId | None]
-    """If the id is an alias, the item into which it was merged."""
-    name: ItemName | None
-    """The name, or null if it has none."""
-    onHand: NotRequired[int | None]
-    """
-    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
-    make. Untracked and merged items have none.
-    """
-    stopSale: NotRequired[StopSale | None]
-    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
-    supplier: NotRequired[Reference | None]
-    """Who supplies it."""
-    tracked: NotRequired[bool]
-    """False if the item's events move nothing, and otherwise absent."""
-    uncataloged: NotRequired[bool]
-    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
-    unit: NotRequired[Unit | None]
-    """How files, tills and pages state the item's quantities, if not as whole pieces."""
-    version: NotRequired[int | None]
-    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
-
-
-@final
-class CatalogPage(TypedDict):
-    """One page of catalog entries."""
-
-    codeQty: NotRequired[Quantity | None]
-    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
-    items: list[CatalogItem]
-    """The entries, in the order in which they were first put."""
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
-    weightRequired: NotRequired[bool]
-    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
+DatedCost = TypedDict(
+    "DatedCost",
+    {
+        "cost": NotRequired[ItemCost | None],
+        "exactCost": NotRequired[ItemCost | None],
+        "from": str,
+    },
+)
 
 
 @final
@@ -1707,3 +1669,66 @@ class Availability(TypedDict):
     """The sequence number of the last movement that the quantities include."""
     unknown: list[UnknownPair]
     """The pairs that have no row."""
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost of one, rounded to a minor unit. A role without costs and a store's copy do not get it."""
+    costHistory: NotRequired[list[DatedCost]]
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
+    exactCost: NotRequired[ItemCost | None]
+    """The same without rounding, if it is stated for more than one or is a closed period's average."""
+    itemId: ItemId
+    """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+    onHand: NotRequired[int | None]
+    """
+    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
+    make. Untracked and merged items have none.
+    """
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    uncataloged: NotRequired[bool]
+    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    unitConversion: NotRequired[UnitConversion | None]
+    """Present if the item's quantities have been converted from whole numbers."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""

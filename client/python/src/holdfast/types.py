@@ -92,6 +92,14 @@ class BatchResult(TypedDict):
 
 
 @final
+class ChainTimeZone(TypedDict):
+    """The time zone in which the chain's days begin and end."""
+
+    timeZone: str | None
+    """Its IANA name, or null until it is set."""
+
+
+@final
 class CheckedNode(TypedDict):
     """A node that has run its health checks."""
 
@@ -347,6 +355,8 @@ type ErrorCode = Literal[
     "invalid_enrolment",
     "unknown_run",
     "merge_conflict",
+    "period_conflict",
+    "period_closed",
     "unit_conflict",
     "weight_required",
     "invalid_scale_label",
@@ -476,6 +486,8 @@ request may have taken effect.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
 - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
 - `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
+- `period_conflict`: The period cannot be closed or reopened now. `detail` says why.
+- `period_closed`: A cost is dated into a closed period.
 - `unit_conflict`: The item has quantities whose meaning would change with its unit.
 - `weight_required`: The item is weighed, and neither its label nor the event states a weight.
 - `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many.
@@ -558,16 +570,6 @@ class IncomingTransfer(TypedDict):
     """The destination store."""
     transferId: str
     """The transfer."""
-
-
-@final
-class ItemCost(TypedDict):
-    """The cost of a piece, or of one whole unit such as a kilogram."""
-
-    amountMinor: int
-    """The amount in minor units, such as cents."""
-    currency: Currency
-    """The ISO 4217 code of the currency."""
 
 
 type ItemId = str
@@ -779,113 +781,6 @@ class Money(TypedDict):
     """The ISO 4217 code of the currency."""
 
 
-@final
-class Movement(TypedDict):
-    """A ledger record of one change to one stock row."""
-
-    actor: NotRequired[str | None]
-    """The actor that sent the command."""
-    alreadyCounted: NotRequired[bool]
-    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
-    at: str
-    """When it was committed, in RFC 3339. `seq` gives the order."""
-    available: int
-    """The row's available quantity after the movement."""
-    backorderLimit: NotRequired[int | None]
-    """The backorder limit that a policy change set."""
-    blocked: NotRequired[int | None]
-    """The row's blocked quantity after the movement. Absent if it is 0."""
-    bookEntry: NotRequired[bool]
-    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
-    committed: NotRequired[int | None]
-    """The row's committed quantity after the movement. Absent if it is 0."""
-    corrects: NotRequired[int | None]
-    """The sequence number of the movement that this one reverses or cancels."""
-    counted: NotRequired[int | None]
-    """For a count: the units that were counted. Absent on records from before release 0.4."""
-    eventId: NotRequired[str | None]
-    """The id that the store assigned to the event that caused the movement."""
-    firstSeq: NotRequired[int | None]
-    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
-    holdId: NotRequired[str | None]
-    """The hold that caused the movement."""
-    incoming: NotRequired[IncomingTransfer | None]
-    """For a movement of a transfer, what is still in transit, and to which store."""
-    itemId: str
-    """The item of the row that changed."""
-    kind: str
-    """
-    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
-    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
-    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
-    """
-    lowStockAt: NotRequired[int | None]
-    """The row's low-stock level after the movement. Absent if it has none."""
-    occurredAt: NotRequired[str | None]
-    """
-    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
-    applies. A reversal has the time of its original.
-    """
-    onHand: int
-    """The row's quantity on hand after the movement."""
-    orderId: NotRequired[str | None]
-    """The order that the hold belongs to, or that the units were returned from."""
-    preordered: NotRequired[int | None]
-    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
-    prevSeq: int
-    """The sequence number of the row's previous movement, or 0 if this is the first."""
-    qty: int
-    """The number of units that the movement concerns. Its meaning depends on `kind`."""
-    reason: NotRequired[str | None]
-    """A free-text reason."""
-    reasonCode: NotRequired[str | None]
-    """
-    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
-    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
-    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
-    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
-    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
-    """
-    receiptKind: NotRequired[str | None]
-    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
-    reference: NotRequired[str | None]
-    """An external reference, such as a document number."""
-    reporter: NotRequired[str | None]
-    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
-    reserved: int
-    """The row's reserved quantity after the movement."""
-    reversedKind: NotRequired[str | None]
-    """For `REVERSED`: the kind of that movement."""
-    reversesSeq: NotRequired[int | None]
-    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
-    runId: NotRequired[str | None]
-    """The import or the stocktake that booked the movement."""
-    safetyStock: NotRequired[int | None]
-    """The safety stock that a policy change set."""
-    sellable: NotRequired[int | None]
-    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
-    seq: int
-    """The record's sequence number in the ledger."""
-    signalBasis: NotRequired[str | None]
-    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
-    signals: NotRequired[list[str]]
-    """
-    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
-    `LOW_STOCK_CLEARED`. Absent if there are none.
-    """
-    staff: NotRequired[str | None]
-    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
-    storeId: str
-    """The store of the row that changed."""
-    superseded: NotRequired[bool]
-    """For a count: true if the row had a later count already, so that this one changed nothing."""
-    transferId: NotRequired[str | None]
-    """The transfer that caused the movement."""
-    version: int
-    """The row's version after the movement."""
-
-
 type NoticeDetails = dict[str, str]
 """The texts of a notice, by name."""
 
@@ -953,11 +848,40 @@ type PaymentId = str
 
 
 @final
+class PeriodClose(TypedDict):
+    """Closes the days since the last close, for the whole chain."""
+
+    acceptDataLoss: NotRequired[bool]
+    """Whether to close although the ledger is trimmed into the period. The trimmed movements then count as `earlierPeriods`."""
+    through: str
+    """The last day, such as `2026-12-31`. It must have ended in the chain's time zone."""
+
+
+@final
+class PeriodReopening(TypedDict):
+    """Reopens the last period."""
+
+    through: str
+    """Its last day, such as `2026-12-31`."""
+
+
+type PeriodStatus = Literal["CLOSING", "CLOSED", "REOPENING"]
+"""
+How far a period is closed.
+
+- `CLOSING`: The leader is computing its totals.
+- `CLOSED`: Its report never changes.
+- `REOPENING`: It is about to leave the list.
+"""
+
+
+@final
 class PeriodValue(TypedDict):
     """
-    A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. opening +
-    received + returned + transferredIn − transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing.
-    For the whole chain, inTransitOpening + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
+    A period in minor units of one currency. Each movement has the cost of its time, and each balance that of its date. A receipt
+    has its invoice cost, if it states one. opening + earlierPeriods + received − priceVariance + returned + transferredIn −
+    transferredOut − sold − lost + found − toSupplier + corrected + revaluation = closing. For the whole chain, inTransitOpening +
+    inTransitEarlierPeriods + transferredOut − transferredIn − lostInTransit + inTransitRevaluation = inTransitClosing.
     """
 
     closing: int
@@ -966,10 +890,14 @@ class PeriodValue(TypedDict):
     """Changes of the books alone: opening stock, imports, merges and other adjustments. It can be negative."""
     currency: Currency
     """The ISO 4217 code of the currency."""
+    earlierPeriods: int
+    """The value of the entries that were dated into closed periods after their close."""
     found: int
     """Stock that counts found beyond the records."""
     inTransitClosing: int
     """The goods on their way to the store after the last day."""
+    inTransitEarlierPeriods: int
+    """The same for the goods in transit."""
     inTransitOpening: int
     """The goods on their way to the store before the first day."""
     inTransitRevaluation: int
@@ -978,10 +906,14 @@ class PeriodValue(TypedDict):
     """Waste, write-offs, negative adjustments and units missing at counts."""
     lostInTransit: int
     """Goods that were sent to the store and never arrived. They are a loss, but were never part of its balance."""
+    negativeClosing: int
+    """The part of `closing` that comes from negative balances."""
     opening: int
     """The stock on hand before the first day."""
     openingStock: int
     """The part of `corrected` with which new rows began."""
+    priceVariance: int
+    """How much more the invoices have charged than the items' costs."""
     received: int
     """Deliveries from suppliers."""
     returned: int
@@ -1801,74 +1733,6 @@ Whether a store takes new carts and orders. What has happened in a store is book
 """
 
 
-@final
-class Transfer(TypedDict):
-    """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
-
-    blockId: NotRequired[str | None]
-    """For goods from a block, the `holdId` of the block that their latest arrival created."""
-    createdAt: NotRequired[str | None]
-    """When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement."""
-    excess: NotRequired[int | None]
-    """The part of `received` that arrived beyond `qty`. Absent if there is none."""
-    expectedAt: NotRequired[str | None]
-    """When the goods are expected, in RFC 3339."""
-    fromBlockId: NotRequired[str | None]
-    """The block that the goods were shipped from. They are then not incoming."""
-    fromStoreId: str
-    """The source store. It is empty for a supplier's delivery."""
-    inTransit: int
-    """The quantity still in transit."""
-    itemId: str
-    """The item being transferred."""
-    kind: NotRequired[str | None]
-    """
-    `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped.
-    Absent for any other transfer between stores.
-    """
-    qty: int
-    """The quantity shipped. For a request it is the quantity requested, of which nothing is in transit."""
-    received: int
-    """The quantity received so far."""
-    reference: NotRequired[str | None]
-    """
-    The reference with which it was created. If that was before release 0.4, it is present only in a list
-    with `withReference`, while the ledger has it.
-    """
-    reported: NotRequired[dict[str, int]]
-    """The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none."""
-    requestedQty: NotRequired[int | None]
-    """The quantity that was requested, if the transfer began as a request."""
-    returned: int
-    """The quantity returned to the source store."""
-    shippedAt: NotRequired[str | None]
-    """When the goods left the source store, in RFC 3339. Absent if that was before model version 11."""
-    shortfall: int
-    """The quantity written off because it will never arrive."""
-    status: str
-    """`SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request."""
-    supplier: NotRequired[str | None]
-    """The name of a delivery's supplier."""
-    toStoreId: str
-    """The destination store."""
-    transferId: str
-    """The id that identifies this transfer when it is received, closed or cancelled."""
-    version: NotRequired[int | None]
-    """A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5."""
-
-
-@final
-class TransferChange(TypedDict):
-    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
-
-    expectedAt: NotRequired[str | None]
-    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
-    ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`."""
-    qty: NotRequired[Quantity | None]
-    """The new total of a supplier's delivery, which includes the units that have arrived."""
-
-
 type TransferId = str
 """A transfer between two stores."""
 
@@ -1879,16 +1743,6 @@ class TransferLeadership(TypedDict):
 
     to: NotRequired[int | None]
     """The new leader's id. Defaults to the most up-to-date voter that can accept writes."""
-
-
-@final
-class TransferPage(TypedDict):
-    """One page of transfers and expected deliveries."""
-
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    transfers: list[Transfer]
-    """The transfers, in creation order."""
 
 
 @final
@@ -1904,7 +1758,7 @@ type Uncounted = Literal["KEEP", "ZERO"]
 What posting does with the rows that nobody has tallied.
 
 - `KEEP`: Their balances stay.
-- `ZERO`: They are counted as empty at the opening. Goods that have arrived since then stay.
+- `ZERO`: They are counted as empty at the opening, or at the first tally if that is earlier. Goods that have arrived since then stay.
 """
 
 
@@ -1916,6 +1770,16 @@ class Unit(TypedDict):
     """The number of decimals, from 0 to 6."""
     name: ItemName
     """The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`."""
+
+
+@final
+class UnitConversion(TypedDict):
+    """An item's change from whole numbers to a unit with decimals, as from 9 to 9.000 kg."""
+
+    afterSeq: int
+    """The last ledger record whose quantities are in whole numbers."""
+    factor: int
+    """The number by which those quantities are multiplied to read them in the item's unit."""
 
 
 @final
@@ -2303,34 +2167,6 @@ class BatchCommandSale(TypedDict):
 
 
 @final
-class BatchCommandReceive(TypedDict):
-    """Records a receipt of goods."""
-
-    eventId: NotRequired[EventId | None]
-    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
-    kind: NotRequired[Literal["DELIVERY", "RETURN"]]
-    """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: NotRequired[str | None]
-    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
-    op: Literal["receive"]
-    qty: Quantity
-    """The quantity received."""
-    qtyCounts: NotRequired[QtyCounts | None]
-    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
-    reason: NotRequired[Reason | None]
-    """A free-text reason."""
-    reference: NotRequired[Reference | None]
-    """An external reference, such as a document number."""
-    reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once."""
-    runId: NotRequired[RunId | None]
-    """The import that this request belongs to. A retry may name another."""
-    storeId: StoreId
-
-
-@final
 class BatchCommandPolicy(TypedDict):
     """Changes a row's policy. An absent member stays unchanged."""
 
@@ -2567,43 +2403,6 @@ class BatchCommandDismissRefund(TypedDict):
 
 
 @final
-class BatchCommandTransfer(TypedDict):
-    """
-    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
-    `expectedAt` or a `supplier`.
-    """
-
-    atOnce: NotRequired[bool]
-    """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: NotRequired[str | None]
-    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: NotRequired[HoldId | None]
-    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: NotRequired[StoreId | None]
-    """The source store, whose stock the transfer takes."""
-    idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
-    """The item to send."""
-    occurredAt: NotRequired[str | None]
-    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
-    op: Literal["transfer"]
-    qty: Quantity
-    """The number of units."""
-    reason: NotRequired[Reason | None]
-    """A free-text reason."""
-    reference: NotRequired[Reference | None]
-    """The business document behind the transfer, such as a purchase order."""
-    requested: NotRequired[bool]
-    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
-    supplier: NotRequired[Reference | None]
-    """The name of the supplier of a delivery."""
-    toStoreId: StoreId
-    """The destination store."""
-    transferId: NotRequired[TransferId | None]
-    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
-
-
-@final
 class BatchCommandShipTransfer(TypedDict):
     """Ships the goods of a requested transfer."""
 
@@ -2615,45 +2414,6 @@ class BatchCommandShipTransfer(TypedDict):
     op: Literal["shipTransfer"]
     qty: NotRequired[int | None]
     """The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request."""
-    transferId: TransferId
-
-
-@final
-class BatchCommandReceiveTransfer(TypedDict):
-    """Records the receipt of a transfer at its destination."""
-
-    allowExcess: NotRequired[bool]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
-    idempotencyKey: NotRequired[str | None]
-    ifOpenQty: NotRequired[int | None]
-    """
-    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
-    this reporter has yet to report.
-    """
-    ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`."""
-    occurredAt: NotRequired[str | None]
-    """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
-    op: Literal["receiveTransfer"]
-    qty: NotRequired[Quantity | None]
-    """The quantity received. Defaults to everything still in transit."""
-    reporter: NotRequired[Reporter | None]
-    """The reporting system. Goods that several of them report count once."""
-    transferId: TransferId
-
-
-@final
-class BatchCommandChangeTransfer(TypedDict):
-    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
-
-    expectedAt: NotRequired[str | None]
-    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
-    idempotencyKey: NotRequired[str | None]
-    ifVersion: NotRequired[int | None]
-    """If given, the request is refused unless this is still the transfer's `version`."""
-    op: Literal["changeTransfer"]
-    qty: NotRequired[Quantity | None]
-    """The new total of a supplier's delivery, which includes the units that have arrived."""
     transferId: TransferId
 
 
@@ -2893,6 +2653,8 @@ class CategoryValue(TypedDict):
     """Those of them that have no cost, and so are missing from `value`."""
     negativeItems: int
     """Those of them whose balance is negative, which lowers `value`."""
+    negativeValue: NotRequired[list[Money]]
+    """The part of `value` that comes from those rows. Absent if there is none."""
     onHand: list[UnitTotal]
     """The quantities by unit."""
     value: list[Money]
@@ -3058,15 +2820,6 @@ class CounterReport(TypedDict):
     """The name by which colleagues know it."""
     status: CounterStatus
     """How far it is."""
-
-
-DatedCost = TypedDict(
-    "DatedCost",
-    {
-        "cost": NotRequired[ItemCost | None],
-        "from": str,
-    },
-)
 
 
 @final
@@ -3340,6 +3093,18 @@ class ItemCode(TypedDict):
 
 
 @final
+class ItemCost(TypedDict):
+    """The cost of one or more pieces, or of whole units such as kilograms."""
+
+    amountMinor: int
+    """The amount in minor units, such as cents."""
+    currency: Currency
+    """The ISO 4217 code of the currency."""
+    per: NotRequired[Quantity | None]
+    """The number of pieces or whole units that the amount buys, as in 12.00 per 24. The default is 1."""
+
+
+@final
 class ItemMerge(TypedDict):
     """Renames an item, or merges it into another. The old id stays an alias."""
 
@@ -3353,7 +3118,7 @@ class ItemMerge(TypedDict):
 
 @final
 class ItemMovements(TypedDict):
-    """One item of an item report. It includes the items that were merged into it."""
+    """One item of an item report. It includes the items that had been merged into it by the last day."""
 
     category: NotRequired[Reference | None]
     """Its category."""
@@ -3404,7 +3169,6 @@ ItemReport = TypedDict(
     {
         "from": str,
         "items": list[ItemMovements],
-        "ledgerStartsAt": NotRequired[str | None],
         "next": int | None,
         "timeZone": NotRequired[str | None],
         "to": str,
@@ -3468,6 +3232,115 @@ class MergePreviewStore(TypedDict):
     """The units of the merged item that are on hand."""
     storeId: StoreId
     """The store."""
+
+
+@final
+class Movement(TypedDict):
+    """A ledger record of one change to one stock row."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    alreadyCounted: NotRequired[bool]
+    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    available: int
+    """The row's available quantity after the movement."""
+    backorderLimit: NotRequired[int | None]
+    """The backorder limit that a policy change set."""
+    blocked: NotRequired[int | None]
+    """The row's blocked quantity after the movement. Absent if it is 0."""
+    bookEntry: NotRequired[bool]
+    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
+    committed: NotRequired[int | None]
+    """The row's committed quantity after the movement. Absent if it is 0."""
+    corrects: NotRequired[int | None]
+    """The sequence number of the movement that this one reverses or cancels."""
+    cost: NotRequired[ItemCost | None]
+    """For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs."""
+    counted: NotRequired[int | None]
+    """For a count: the units that were counted. Absent on records from before release 0.4."""
+    eventId: NotRequired[str | None]
+    """The id that the store assigned to the event that caused the movement."""
+    firstSeq: NotRequired[int | None]
+    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
+    holdId: NotRequired[str | None]
+    """The hold that caused the movement."""
+    incoming: NotRequired[IncomingTransfer | None]
+    """For a movement of a transfer, what is still in transit, and to which store."""
+    itemId: str
+    """The item of the row that changed."""
+    kind: str
+    """
+    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
+    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
+    """
+    lowStockAt: NotRequired[int | None]
+    """The row's low-stock level after the movement. Absent if it has none."""
+    occurredAt: NotRequired[str | None]
+    """
+    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+    applies. A reversal has the time of its original.
+    """
+    onHand: int
+    """The row's quantity on hand after the movement."""
+    orderId: NotRequired[str | None]
+    """The order that the hold belongs to, or that the units were returned from."""
+    preordered: NotRequired[int | None]
+    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
+    prevSeq: int
+    """The sequence number of the row's previous movement, or 0 if this is the first."""
+    qty: int
+    """The number of units that the movement concerns. Its meaning depends on `kind`."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    reasonCode: NotRequired[str | None]
+    """
+    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
+    `LINES_REPLACED`, `REROUTED`, `REPAIR`, `MERGED` or `SUPPLIER_RETURN`. A `POLICY` movement with `SALE_STOPPED` makes nothing
+    of its row sellable until one with `SALE_RESUMED`. One with `STORE_PAUSED`, `STORE_CLOSED` or `STORE_OPENED` concerns its
+    whole store. `TRANSFER_REQUEST` marks the reservation of a requested transfer, and `TRANSFER_CANCELLED` the `TRANSFER_IN` that
+    brings a cancelled transfer's goods back. Otherwise the code of one of the store view's reasons, such as
+    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. `NEGATIVE_BALANCE` marks a book entry below 0, whose `counted` is 0. Later releases can add codes.
+    """
+    receiptKind: NotRequired[str | None]
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before release 0.2."""
+    reference: NotRequired[str | None]
+    """An external reference, such as a document number."""
+    reporter: NotRequired[str | None]
+    """`TILL`, `STAFF` or `SYSTEM`, if the report of the goods named its reporter. Absent on records from before release 0.6."""
+    reserved: int
+    """The row's reserved quantity after the movement."""
+    reversedKind: NotRequired[str | None]
+    """For `REVERSED`: the kind of that movement."""
+    reversesSeq: NotRequired[int | None]
+    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
+    runId: NotRequired[str | None]
+    """The import or the stocktake that booked the movement."""
+    safetyStock: NotRequired[int | None]
+    """The safety stock that a policy change set."""
+    sellable: NotRequired[int | None]
+    """The row's sellable quantity after the movement. Absent on movements booked before release 0.6."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
+    signals: NotRequired[list[str]]
+    """
+    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+    `LOW_STOCK_CLEARED`. Absent if there are none.
+    """
+    staff: NotRequired[str | None]
+    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
+    storeId: str
+    """The store of the row that changed."""
+    superseded: NotRequired[bool]
+    """For a count: true if the row had a later count already, so that this one changed nothing."""
+    transferId: NotRequired[str | None]
+    """The transfer that caused the movement."""
+    version: int
+    """The row's version after the movement."""
 
 
 @final
@@ -3731,6 +3604,14 @@ class NewTally(TypedDict):
 
 
 @final
+class NewTimeZone(TypedDict):
+    """Sets the chain's time zone."""
+
+    timeZone: Reference
+    """An IANA name, such as `Europe/Madrid`."""
+
+
+@final
 class NewTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -3739,6 +3620,8 @@ class NewTransfer(TypedDict):
 
     atOnce: NotRequired[bool]
     """Whether the goods of a transfer between stores arrive in the same step."""
+    cost: NotRequired[ItemCost | None]
+    """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
     fromBlockId: NotRequired[HoldId | None]
@@ -3909,9 +3792,37 @@ class PayOrder(TypedDict):
     """Whether an expired order reserves its stock again, if the stock is still there. It does by default."""
 
 
+Period = TypedDict(
+    "Period",
+    {
+        "closedAt": str,
+        "closedBy": NotRequired[Actor | None],
+        "from": NotRequired[str | None],
+        "ledgerStartsAt": NotRequired[str | None],
+        "progressPercent": int,
+        "seq": int,
+        "status": PeriodStatus,
+        "through": str,
+        "timeZone": str,
+    },
+)
+
+
+@final
+class PeriodList(TypedDict):
+    """The chain's periods."""
+
+    periods: list[Period]
+    """The periods, oldest first. All but the last are closed."""
+    timeZone: str | None
+    """The chain's time zone, or null until it is set."""
+
+
 PeriodReport = TypedDict(
     "PeriodReport",
     {
+        "closed": NotRequired[bool],
+        "closedThrough": NotRequired[str | None],
         "from": str,
         "ledgerStartsAt": NotRequired[str | None],
         "next": str | None,
@@ -4107,6 +4018,8 @@ class RaisePlan(TypedDict):
 class Receive(TypedDict):
     """Records a receipt of goods."""
 
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
@@ -4132,7 +4045,9 @@ class ReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
     allowExcess: NotRequired[bool]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a supplier's goods. Defaults to the delivery's."""
     ifOpenQty: NotRequired[int | None]
     """
     If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
@@ -4453,6 +4368,8 @@ class StockValue(TypedDict):
     """Those of them that have no cost, and so are missing from `value`."""
     negativeItems: int
     """Those of them whose balance is negative, which lowers `value`."""
+    negativeValue: NotRequired[list[Money]]
+    """The part of `value` that comes from those rows. Absent if there is none."""
     onHand: list[UnitTotal]
     """The quantities by unit."""
     value: list[Money]
@@ -4625,6 +4542,8 @@ class StoreValue(TypedDict):
     """Those of them that have no cost, and so are missing from `value`."""
     negativeItems: int
     """Those of them whose balance is negative, which lowers `value`."""
+    negativeValue: NotRequired[list[Money]]
+    """The part of `value` that comes from those rows. Absent if there is none."""
     onHand: list[UnitTotal]
     """The quantities by unit."""
     storeId: StoreId
@@ -4661,6 +4580,88 @@ class TillComparison(TypedDict):
     """The largest differences, largest first. The cluster keeps ten."""
     rows: int
     """The number of items that either side knows."""
+
+
+@final
+class Transfer(TypedDict):
+    """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
+
+    blockId: NotRequired[str | None]
+    """For goods from a block, the `holdId` of the block that their latest arrival created."""
+    cost: NotRequired[ItemCost | None]
+    """The cost at which a supplier's goods were ordered. Only reads have it, for the roles that see costs."""
+    createdAt: NotRequired[str | None]
+    """When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement."""
+    excess: NotRequired[int | None]
+    """The part of `received` that arrived beyond `qty`. Absent if there is none."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339."""
+    fromBlockId: NotRequired[str | None]
+    """The block that the goods were shipped from. They are then not incoming."""
+    fromStoreId: str
+    """The source store. It is empty for a supplier's delivery."""
+    inTransit: int
+    """The quantity still in transit."""
+    itemId: str
+    """The item being transferred."""
+    kind: NotRequired[str | None]
+    """
+    `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty, and `REQUEST` for a request that has not been shipped.
+    Absent for any other transfer between stores.
+    """
+    qty: int
+    """The quantity shipped. For a request it is the quantity requested, of which nothing is in transit."""
+    received: int
+    """The quantity received so far."""
+    reference: NotRequired[str | None]
+    """
+    The reference with which it was created. If that was before release 0.4, it is present only in a list
+    with `withReference`, while the ledger has it.
+    """
+    reported: NotRequired[dict[str, int]]
+    """The units whose arrival `TILL`, `STAFF` and `SYSTEM` have each reported. Absent if there are none."""
+    requestedQty: NotRequired[int | None]
+    """The quantity that was requested, if the transfer began as a request."""
+    returned: int
+    """The quantity returned to the source store."""
+    shippedAt: NotRequired[str | None]
+    """When the goods left the source store, in RFC 3339. Absent if that was before model version 11."""
+    shortfall: int
+    """The quantity written off because it did not arrive, less what has turned up since."""
+    status: str
+    """`SHIPPED`, `RECEIVED` or `CANCELLED`, or `REQUESTED` for an open request."""
+    supplier: NotRequired[str | None]
+    """The name of a delivery's supplier."""
+    toStoreId: str
+    """The destination store."""
+    transferId: str
+    """The id that identifies this transfer when it is received, closed or cancelled."""
+    version: NotRequired[int | None]
+    """A number that changes with the transfer, for `ifVersion`. Compare it only for equality. Absent on records from before release 0.5."""
+
+
+@final
+class TransferChange(TypedDict):
+    """Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required."""
+
+    cost: NotRequired[ItemCost | None]
+    """The new cost of a supplier's delivery. The units that have arrived keep theirs."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    qty: NotRequired[Quantity | None]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
+
+
+@final
+class TransferPage(TypedDict):
+    """One page of transfers and expected deliveries."""
+
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    transfers: list[Transfer]
+    """The transfers, in creation order."""
 
 
 @final
@@ -4835,6 +4836,36 @@ class BatchCommandWriteOff(TypedDict):
     """The business document behind the change."""
     toSupplier: NotRequired[bool]
     """Whether written-off units went back to their supplier, which is no loss. A release ignores it."""
+
+
+@final
+class BatchCommandReceive(TypedDict):
+    """Records a receipt of goods."""
+
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    kind: NotRequired[Literal["DELIVERY", "RETURN"]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: Literal["receive"]
+    qty: Quantity
+    """The quantity received."""
+    qtyCounts: NotRequired[QtyCounts | None]
+    """If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+    reporter: NotRequired[Reporter | None]
+    """The reporting system. Goods that several of them report count once."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
+    storeId: StoreId
 
 
 @final
@@ -5078,6 +5109,88 @@ class BatchCommandPickOrder(TypedDict):
 
 
 @final
+class BatchCommandTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: NotRequired[bool]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    cost: NotRequired[ItemCost | None]
+    """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: NotRequired[HoldId | None]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
+    fromStoreId: NotRequired[StoreId | None]
+    """The source store, whose stock the transfer takes."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    """The item to send."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
+    op: Literal["transfer"]
+    qty: Quantity
+    """The number of units."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the transfer, such as a purchase order."""
+    requested: NotRequired[bool]
+    """Whether the goods have yet to be packed. The units are reserved, and stay on hand until the request is shipped."""
+    supplier: NotRequired[Reference | None]
+    """The name of the supplier of a delivery."""
+    toStoreId: StoreId
+    """The destination store."""
+    transferId: NotRequired[TransferId | None]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
+class BatchCommandReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    idempotencyKey: NotRequired[str | None]
+    ifOpenQty: NotRequired[int | None]
+    """
+    If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
+    this reporter has yet to report.
+    """
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
+    op: Literal["receiveTransfer"]
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
+    reporter: NotRequired[Reporter | None]
+    """The reporting system. Goods that several of them report count once."""
+    transferId: TransferId
+
+
+@final
+class BatchCommandChangeTransfer(TypedDict):
+    """Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required."""
+
+    cost: NotRequired[ItemCost | None]
+    """The new cost of a supplier's delivery. The units that have arrived keep theirs."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the transfer's `version`."""
+    op: Literal["changeTransfer"]
+    qty: NotRequired[Quantity | None]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
+    transferId: TransferId
+
+
+@final
 class BatchCommandPutCatalogItem(TypedDict):
     """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
@@ -5095,8 +5208,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: NotRequired[str | None]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
@@ -5107,6 +5220,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
+    replaceLaterCosts: NotRequired[bool]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: NotRequired[Reference | None]
     """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: NotRequired[bool | None]
@@ -5135,8 +5250,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     """The current cost."""
     costFrom: NotRequired[str | None]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
@@ -5149,6 +5264,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     op: Literal["patchCatalogItem"]
     removeCodes: NotRequired[list[Code]]
     """Barcodes to remove, if the item has them, before any are added."""
+    replaceLaterCosts: NotRequired[bool]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: NotRequired[Reference | None]
     """Who supplies the item."""
     tracked: NotRequired[bool | None]
@@ -5196,6 +5313,8 @@ class BatchCommandStoreEvent(TypedDict):
     """Whether a `COUNT` only restates the books."""
     code: NotRequired[Code | None]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
+    cost: NotRequired[ItemCost | None]
+    """The invoice cost of a `RECEIPT`. Its `per` counts pieces or whole units, even if `code` stands for a case."""
     counted: NotRequired[int | None]
     delta: NotRequired[int | None]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
@@ -5366,8 +5485,8 @@ class CatalogEntry(TypedDict):
     """The current cost. If absent, it stays as it is. Null removes it."""
     costFrom: NotRequired[str | None]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -5375,71 +5494,14 @@ class CatalogEntry(TypedDict):
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
+    replaceLaterCosts: NotRequired[bool]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: NotRequired[Reference | None]
     """Who supplies the item. If absent, it stays as it is. Null removes it."""
     tracked: NotRequired[bool | None]
     """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
     unit: NotRequired[Unit | None]
     """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
-
-
-@final
-class CatalogItem(TypedDict):
-    """An item's catalog entry."""
-
-    attributes: NotRequired[Metadata | None]
-    """Pairs such as size and colour."""
-    category: NotRequired[Reference | None]
-    """The group of goods that it belongs to."""
-    codes: list[CatalogCode]
-    """The barcodes, as they were put."""
-    components: list[CatalogComponent]
-    """The contents of a kit. It is empty for an item that is stocked itself."""
-    cost: NotRequired[ItemCost | None]
-    """The current cost. A role without costs and a store's copy do not get it."""
-    costHistory: NotRequired[list[DatedCost]]
-    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
-    itemId: ItemId
-    """The item."""
-    launch: NotRequired[Launch | None]
-    """Present while the item has a launch of its own."""
-    mergedInto: NotRequired[ItemId | None]
-    """If the id is an alias, the item into which it was merged."""
-    name: ItemName | None
-    """The name, or null if it has none."""
-    onHand: NotRequired[int | None]
-    """
-    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
-    make. Untracked and merged items have none.
-    """
-    stopSale: NotRequired[StopSale | None]
-    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
-    supplier: NotRequired[Reference | None]
-    """Who supplies it."""
-    tracked: NotRequired[bool]
-    """False if the item's events move nothing, and otherwise absent."""
-    uncataloged: NotRequired[bool]
-    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
-    unit: NotRequired[Unit | None]
-    """How files, tills and pages state the item's quantities, if not as whole pieces."""
-    version: NotRequired[int | None]
-    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
-
-
-@final
-class CatalogPage(TypedDict):
-    """One page of catalog entries."""
-
-    codeQty: NotRequired[Quantity | None]
-    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
-    items: list[CatalogItem]
-    """The entries, in the order in which they were first put."""
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    rowlessDigest: NotRequired[str | None]
-    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
-    weightRequired: NotRequired[bool]
-    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final
@@ -5462,8 +5524,8 @@ class CatalogPatch(TypedDict):
     """The current cost."""
     costFrom: NotRequired[str | None]
     """
-    The time from which `cost` applies, in RFC 3339 and not in the future. It replaces all later costs. If absent, a changed
-    cost applies from now.
+    The time from which `cost` applies until the next dated cost, in RFC 3339. It cannot be in the future or in a closed
+    period. If absent, a changed cost applies from now.
     """
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
@@ -5473,6 +5535,8 @@ class CatalogPatch(TypedDict):
     """The name that people know the item by."""
     removeCodes: NotRequired[list[Code]]
     """Barcodes to remove, if the item has them, before any are added."""
+    replaceLaterCosts: NotRequired[bool]
+    """Whether a cost with `costFrom` takes the place of all later ones."""
     supplier: NotRequired[Reference | None]
     """Who supplies the item."""
     tracked: NotRequired[bool | None]
@@ -5512,6 +5576,16 @@ class CountList(TypedDict):
     """The rows, with the most useful count first."""
     storeId: StoreId
     """The store."""
+
+
+DatedCost = TypedDict(
+    "DatedCost",
+    {
+        "cost": NotRequired[ItemCost | None],
+        "exactCost": NotRequired[ItemCost | None],
+        "from": str,
+    },
+)
 
 
 @final
@@ -5910,16 +5984,6 @@ class PlaceOrder(TypedDict):
 
 
 @final
-class RecordedValues(TypedDict):
-    """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
-
-    entry: NotRequired[CatalogItem | None]
-    """The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone."""
-    row: NotRequired[RowSettings | None]
-    """The row's settings."""
-
-
-@final
 class ReplaceOrderLines(TypedDict):
     """
     Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
@@ -5977,36 +6041,6 @@ Report = TypedDict(
 
 
 @final
-class RunChange(TypedDict):
-    """One command's change of a row's settings or of a catalog entry."""
-
-    after: RecordedValues
-    """The values after it."""
-    before: RecordedValues
-    """The values before the command."""
-    current: RecordedValues
-    """The values now."""
-    itemId: ItemId
-    """The item."""
-    storeId: NotRequired[StoreId | None]
-    """The row's store. Absent for a catalog entry."""
-
-
-@final
-class RunChangePage(TypedDict):
-    """One page of a run's changes, oldest first. It can be short or empty and still have a `next`."""
-
-    changes: list[RunChange]
-    """The changes that the caller may see."""
-    forgotten: int
-    """The number of this page's changes that the cluster no longer keeps."""
-    next: int | None
-    """The `after` of the next page, or null on the last."""
-    total: int
-    """The number of the run's changes in all pages and stores."""
-
-
-@final
 class SnapshotLine3(TypedDict):
     """An open hold at the time of the snapshot, with the lines that still reserved stock."""
 
@@ -6026,8 +6060,6 @@ class StockValueReport(TypedDict):
 
     at: NotRequired[str | None]
     """The time of the value, in RFC 3339, if the request named one."""
-    ledgerStartsAt: NotRequired[str | None]
-    """The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `at`. The quantities are then those of this time."""
     next: StoreId | None
     """The value of `after` for the next page, or null on the last page."""
     stores: list[StoreValue]
@@ -6041,7 +6073,7 @@ class StocktakeLine(TypedDict):
     counted: int | None
     """The sum of its tallies, or null if it has none."""
     countedAt: NotRequired[str | None]
-    """When its count occurs, in RFC 3339. Absent if it has no tally."""
+    """When its count occurs, in RFC 3339. Absent for an uncounted row, unless a tally precedes `openedAt`."""
     expected: NotRequired[int | None]
     """What the books had at the time of the count. Absent if the count is superseded or has failed."""
     held: NotRequired[bool]
@@ -6120,59 +6152,6 @@ class StocktakeReport(TypedDict):
     """What posting does with uncounted rows. Absent before it is posted."""
     version: NotRequired[int | None]
     """A number that changes with its tallies and status, for `ifVersion`. Absent on records from before release 0.5."""
-
-
-@final
-class StoreChanges(TypedDict):
-    """One batch of changes to a store's copy. Each record replaces the one with its id. Empty lists and false flags are absent."""
-
-    blocks: NotRequired[list[Hold]]
-    """New and changed blocks."""
-    catalogDigest: NotRequired[str | None]
-    """The catalog's digest, when the copy first has all of its changes, and after each further one."""
-    current: NotRequired[bool]
-    """Whether the stream has caught up, so that the copy has every change up to `cursor`."""
-    cursor: Cursor
-    """The feed position that the copy has reached. Its records can be newer."""
-    items: NotRequired[list[CatalogItem]]
-    """New and changed catalog entries."""
-    loading: NotRequired[bool]
-    """Whether the first load is incomplete."""
-    movements: NotRequired[list[Movement]]
-    """The store's movements, oldest first."""
-    now: str
-    """The node's clock, in RFC 3339."""
-    orders: NotRequired[list[Order]]
-    """New and changed orders that the store has to fulfil."""
-    removedBlocks: NotRequired[list[str]]
-    """The ids of holds that block nothing in the store."""
-    removedItems: NotRequired[list[str]]
-    """The items whose catalog entries were deleted."""
-    removedOrders: NotRequired[list[str]]
-    """The ids of orders that the store does not have to fulfil any more."""
-    removedRows: NotRequired[list[str]]
-    """The items whose rows were removed."""
-    removedTransfers: NotRequired[list[str]]
-    """The ids of transfers that have nothing in transit to the store."""
-    requestsChanged: NotRequired[bool]
-    """
-    Whether a transfer that the store has to send was requested, shipped or cancelled. Read its requests again then, and
-    whenever a stream first becomes current.
-    """
-    resume: str
-    """The token with which any node continues after this line."""
-    rows: NotRequired[list[StoreRow]]
-    """New and changed rows."""
-    scaleLabels: NotRequired[list[ScaleLabel]]
-    """With `catalogDigest`, all scale-label rules."""
-    stocktakes: NotRequired[list[Stocktake] | None]
-    """All of the store's stocktakes, if one of them or a tally has changed."""
-    storeChanged: NotRequired[bool]
-    """Whether the store was paused, closed or opened. Read its record again in the same way."""
-    totalRows: NotRequired[int | None]
-    """While loading, the number of the store's rows."""
-    transfers: NotRequired[list[Transfer]]
-    """New and changed transfers and deliveries to the store."""
 
 
 @final
@@ -6269,3 +6248,159 @@ class BatchBody(TypedDict):
     atomic: NotRequired[bool]
     """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only reversals and commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""
     commands: list[BatchCommand]
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    attributes: NotRequired[Metadata | None]
+    """Pairs such as size and colour."""
+    category: NotRequired[Reference | None]
+    """The group of goods that it belongs to."""
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    cost: NotRequired[ItemCost | None]
+    """The current cost of one, rounded to a minor unit. A role without costs and a store's copy do not get it."""
+    costHistory: NotRequired[list[DatedCost]]
+    """Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden."""
+    exactCost: NotRequired[ItemCost | None]
+    """The same without rounding, if it is stated for more than one or is a closed period's average."""
+    itemId: ItemId
+    """The item."""
+    launch: NotRequired[Launch | None]
+    """Present while the item has a launch of its own."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+    onHand: NotRequired[int | None]
+    """
+    In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components
+    make. Untracked and merged items have none.
+    """
+    stopSale: NotRequired[StopSale | None]
+    """Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component."""
+    supplier: NotRequired[Reference | None]
+    """Who supplies it."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    uncataloged: NotRequired[bool]
+    """True if the item has rows but no entry, and otherwise absent. Only a list with `uncataloged=true` has such items."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
+    unitConversion: NotRequired[UnitConversion | None]
+    """Present if the item's quantities have been converted from whole numbers."""
+    version: NotRequired[int | None]
+    """The value for `ifVersion`. It changes with the entry's content, in no order. A store's copy leaves it out."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    rowlessDigest: NotRequired[str | None]
+    """With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
+
+
+@final
+class RecordedValues(TypedDict):
+    """The settings of a row, or a catalog entry, at one time. It is empty if there is no such row or entry."""
+
+    entry: NotRequired[CatalogItem | None]
+    """The catalog entry. Before and after a change, `costHistory` has only the latest of the costs that the change has left alone."""
+    row: NotRequired[RowSettings | None]
+    """The row's settings."""
+
+
+@final
+class RunChange(TypedDict):
+    """One command's change of a row's settings or of a catalog entry."""
+
+    after: RecordedValues
+    """The values after it."""
+    before: RecordedValues
+    """The values before the command."""
+    current: RecordedValues
+    """The values now."""
+    itemId: ItemId
+    """The item."""
+    storeId: NotRequired[StoreId | None]
+    """The row's store. Absent for a catalog entry."""
+
+
+@final
+class RunChangePage(TypedDict):
+    """One page of a run's changes, oldest first. It can be short or empty and still have a `next`."""
+
+    changes: list[RunChange]
+    """The changes that the caller may see."""
+    forgotten: int
+    """The number of this page's changes that the cluster no longer keeps."""
+    next: int | None
+    """The `after` of the next page, or null on the last."""
+    total: int
+    """The number of the run's changes in all pages and stores."""
+
+
+@final
+class StoreChanges(TypedDict):
+    """One batch of changes to a store's copy. Each record replaces the one with its id. Empty lists and false flags are absent."""
+
+    blocks: NotRequired[list[Hold]]
+    """New and changed blocks."""
+    catalogDigest: NotRequired[str | None]
+    """The catalog's digest, when the copy first has all of its changes, and after each further one."""
+    current: NotRequired[bool]
+    """Whether the stream has caught up, so that the copy has every change up to `cursor`."""
+    cursor: Cursor
+    """The feed position that the copy has reached. Its records can be newer."""
+    items: NotRequired[list[CatalogItem]]
+    """New and changed catalog entries."""
+    loading: NotRequired[bool]
+    """Whether the first load is incomplete."""
+    movements: NotRequired[list[Movement]]
+    """The store's movements, oldest first."""
+    now: str
+    """The node's clock, in RFC 3339."""
+    orders: NotRequired[list[Order]]
+    """New and changed orders that the store has to fulfil."""
+    removedBlocks: NotRequired[list[str]]
+    """The ids of holds that block nothing in the store."""
+    removedItems: NotRequired[list[str]]
+    """The items whose catalog entries were deleted."""
+    removedOrders: NotRequired[list[str]]
+    """The ids of orders that the store does not have to fulfil any more."""
+    removedRows: NotRequired[list[str]]
+    """The items whose rows were removed."""
+    removedTransfers: NotRequired[list[str]]
+    """The ids of transfers that have nothing in transit to the store."""
+    requestsChanged: NotRequired[bool]
+    """
+    Whether a transfer that the store has to send was requested, shipped or cancelled. Read its requests again then, and
+    whenever a stream first becomes current.
+    """
+    resume: str
+    """The token with which any node continues after this line."""
+    rows: NotRequired[list[StoreRow]]
+    """New and changed rows."""
+    scaleLabels: NotRequired[list[ScaleLabel]]
+    """With `catalogDigest`, all scale-label rules."""
+    stocktakes: NotRequired[list[Stocktake] | None]
+    """All of the store's stocktakes, if one of them or a tally has changed."""
+    storeChanged: NotRequired[bool]
+    """Whether the store was paused, closed or opened. Read its record again in the same way."""
+    totalRows: NotRequired[int | None]
+    """While loading, the number of the store's rows."""
+    transfers: NotRequired[list[Transfer]]
+    """New and changed transfers and deliveries to the store."""

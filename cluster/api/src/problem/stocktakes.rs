@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Caps, ItemRef, MAX_COUNTERS, MAX_ITEM_TALLIES, MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
-    MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, STOCKTAKE_RETENTION_MS,
+    MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_AGE_MS, MAX_TALLY_QTY,
     StocktakeLimit, StocktakeRefusal, StocktakeStatus, TallyFault,
 };
 
@@ -92,7 +92,7 @@ fn explain(fault: &TallyFault) -> String {
         TallyFault::Quantity => format!("it has more than {MAX_TALLY_QTY} units"),
         TallyFault::TooOld => format!(
             "occurredAt is more than {} days before the opening, so check the sender's clock",
-            STOCKTAKE_RETENTION_MS / 86_400_000
+            MAX_TALLY_AGE_MS / 86_400_000
         ),
     }
 }

@@ -50,12 +50,12 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         "reopen" => Action::Period(PeriodAction::Reopen { through: args.word("a day")?.parse()? }),
         "advance" => {
             let close = number(&args.word("a close")?)?;
-            let mut averages = Vec::new();
+            let (mut averages, seals) = (Vec::new(), args.flag("seal"));
             while let Some(item) = args.more() {
                 let amount = Amount::new(number(&args.word("an average")?)?, "EUR".parse()?)?;
                 averages.push((item.parse()?, amount.into()));
             }
-            let step = match args.flag("seal") {
+            let step = match seals {
                 true => PeriodStep::Seal { parts: 1, first_movement_at: None },
                 false if averages.is_empty() => PeriodStep::Continue,
                 false => PeriodStep::Averages(0, averages),

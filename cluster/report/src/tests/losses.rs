@@ -99,13 +99,13 @@ fn a_count_is_exact_or_loses_or_finds_units_even_on_an_emptied_row() {
 }
 
 #[test]
-fn a_superseded_count_is_left_out() {
-    for version in [7, 8] {
+fn a_late_count_has_its_difference_if_the_ledger_has_its_quantity() {
+    for (version, expected) in [(7, [1, 1, 0]), (8, [2, 13, 12])] {
         let mut shop = Shop::new(version);
         shop.hour = 9;
         shop.send(&count("a", 5, 19));
         shop.send(&count("b", 2, 7));
-        assert_eq!(counts_lost_found(&shop, 0), [1, 1, 0]);
+        assert_eq!(counts_lost_found(&shop, 0), expected);
     }
 }
 

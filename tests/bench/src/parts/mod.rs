@@ -45,6 +45,8 @@ pub enum Part {
     Refusal,
     /// The CPU time of one store's count list, at ten times the stores and on day 90 against day 7
     CountList,
+    /// The CPU time of an old month's report, and a close of 300 and 3,000 stores during checkouts
+    Books,
     /// Many holds that expire at the same moment
     Expiry,
     /// A day of a whole chain, with both services, the web shop and the stores' devices
@@ -86,7 +88,13 @@ impl Part {
     pub fn rounds(self) -> u16 {
         match self {
             Self::Read | Self::Order | Self::Expiry | Self::Baseline => 2 * ROUNDS,
-            Self::Sdks | Self::CountList | Self::Threads | Self::Batch | Self::Budget | Self::Growth => 3,
+            Self::Sdks
+            | Self::CountList
+            | Self::Books
+            | Self::Threads
+            | Self::Batch
+            | Self::Budget
+            | Self::Growth => 3,
             _ => ROUNDS,
         }
     }
@@ -114,6 +122,7 @@ impl Part {
             Self::Sdks => requests::sdks::measure(config).await,
             Self::Refusal => requests::refusal::measure(config).await,
             Self::CountList => requests::count_list::measure(config).await,
+            Self::Books => requests::books::measure(config).await,
             Self::Expiry => expiry::measure(config).await,
             Self::Chain => chain::measure(config).await,
             Self::Trading => trading::measure(config).await,

@@ -1121,8 +1121,7 @@ class Methods(Base):
         """Iterates by id over the caller's stores, with their opening values, movements, revaluation and
         closing values in a period.
 
-        Add up the entries of a store that has several. State both days, or midnight can move the period
-        between two pages.
+        State both days, or midnight can move the period between two pages.
         """
         return self._pages(
             types.StorePeriod,
@@ -1173,6 +1172,43 @@ class Methods(Base):
             page_size,
             cursor,
         )
+
+    def time_zone(self) -> types.ChainTimeZone:
+        """Returns the chain's time zone, which is null until it is set. Dates are then in UTC."""
+        call = self._read("/time-zone")
+        return self._send(types.ChainTimeZone, call)
+
+    def set_time_zone(
+        self, body: inputs.NewTimeZone, *, idempotency_key: Id | None = None
+    ) -> types.ChainTimeZone:
+        """Sets the chain's time zone, by its IANA name. Closed periods keep theirs."""
+        call = write("PUT", "/time-zone", body, idempotency_key)
+        return self._send(types.ChainTimeZone, call)
+
+    def periods(self) -> types.PeriodList:
+        """Returns the closed periods, oldest first, with the progress of one that is being closed or
+        reopened.
+        """
+        call = self._read("/periods")
+        return self._send(types.PeriodList, call)
+
+    def close_period(self, body: types.PeriodClose, *, idempotency_key: Id | None = None) -> types.PeriodList:
+        """Starts to close the days since the last close, for the whole chain.
+
+        Call `periods()` until the last one is `CLOSED`.
+        """
+        call = write("POST", "/periods/close", body, idempotency_key)
+        return self._send(types.PeriodList, call)
+
+    def reopen_period(
+        self, body: types.PeriodReopening, *, idempotency_key: Id | None = None
+    ) -> types.PeriodList:
+        """Starts to reopen the last period, which `through` names.
+
+        It is `REOPENING` until it leaves the list of `periods()`.
+        """
+        call = write("POST", "/periods/reopen", body, idempotency_key)
+        return self._send(types.PeriodList, call)
 
     def add_subscription(
         self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None

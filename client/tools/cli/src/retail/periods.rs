@@ -134,7 +134,9 @@ impl CloseArgs {
         let report = client.period_report(None, None, Some(&through), None).await?;
         let mut totals = period_report::lines(&report);
         totals.retain(|line| line.kind != LineKind::Store);
-        out.line(&format!("closed {}, in {}\n", days(period.from.as_deref(), &through), period.time_zone))?;
+        let was_closed = find(before, &through).is_some_and(|it| it.status == PeriodStatus::Closed);
+        let verb = if was_closed { "already closed:" } else { "closed" };
+        out.line(&format!("{verb} {}, in {}\n", days(period.from.as_deref(), &through), period.time_zone))?;
         let mut result = json!(period);
         result["totals"] = json!(totals);
         out.print(&result, |_| table(&totals))?;

@@ -156,6 +156,7 @@ const RECORD: &[Column] = &[
     ("storeIds", Json),
     ("sellable", Number),
     ("reporter", Text),
+    ("cost", Json),
 ];
 
 /// The columns of one line of an open hold.

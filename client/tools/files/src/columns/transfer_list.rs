@@ -86,7 +86,8 @@ const EXPECTED_AT: Names = Names {
     ]],
 };
 
-/// Beside a unit cost, a bare `Cost` is the line's total. An average or a last cost is not what the supplier charges.
+/// Beside a unit cost, a bare `Cost` is the line's total. An average or a last cost is not what the supplier charges,
+/// and a unit price is only where there is no cost.
 const INVOICE_COST: Names = Names {
     field: Field::Cost,
     exact: "cost",
@@ -94,6 +95,7 @@ const INVOICE_COST: Names = Names {
         &["unitcost costperitem costperunit costounitario costeunitario custounitario"],
         &[COST],
         &[COST_ES_PT],
+        &["unitprice preciounitario precounitario"],
     ],
 };
 const CURRENCY_NAMES: Names = Names { field: Field::Currency, exact: "currency", tiers: &[&[CURRENCY]] };

@@ -4,8 +4,9 @@ use super::{Changed, check_open};
 use crate::commands::prelude::*;
 use crate::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
-    MAX_ITEM_TALLIES, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, Moment,
-    STOCKTAKE_RETENTION_MS, StocktakeLimit, StocktakeRefusal, Tally, TallyFault, TallyId, TallyRequest,
+    MAX_ITEM_TALLIES, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_AGE_MS, MAX_TALLY_QTY,
+    Moment, STOCKTAKE_RETENTION_MS, StocktakeLimit, StocktakeRefusal, Tally, TallyFault, TallyId,
+    TallyRequest,
 };
 
 /// The tallies that a command will store, with their items.
@@ -133,7 +134,9 @@ impl Inventory {
             (_, Some(at)) if at <= now.at => (Some(at), Moment { at, seq: None }),
             (_, stated) => (stated, now),
         };
-        if occurred.at.0 < stocktake.header.opened.at.0.saturating_sub_unsigned(STOCKTAKE_RETENTION_MS) {
+        let max_age_ms =
+            if self.rules().zeroing_follows_tallies { MAX_TALLY_AGE_MS } else { STOCKTAKE_RETENTION_MS };
+        if occurred.at.0 < stocktake.header.opened.at.0.saturating_sub_unsigned(max_age_ms) {
             return Err(TallyFault::TooOld);
         }
         let TallyRequest { id, place, revision, withdrawn, .. } = request.clone();

@@ -33,6 +33,9 @@ pub const MAX_LATE_ITEMS: usize = 10_000;
 /// How long an ended stocktake is kept, and how long before the opening a tally may have occurred. A phone can be offline for this long.
 pub const STOCKTAKE_RETENTION_MS: u64 = 7 * 86_400_000;
 
+/// How long before its stocktake's opening a tally may have occurred. The sheets of a year's end can be loaded throughout January.
+pub const MAX_TALLY_AGE_MS: u64 = 35 * 86_400_000;
+
 /// An operation on a stocktake.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -435,7 +438,7 @@ pub enum TallyFault {
     OtherItem(ItemId),
     /// The tally has more than [`MAX_TALLY_QTY`] units.
     Quantity,
-    /// It occurred more than [`STOCKTAKE_RETENTION_MS`] before the opening, so the sender's clock is probably wrong.
+    /// It occurred more than [`MAX_TALLY_AGE_MS`] before the opening, so the sender's clock is probably wrong.
     TooOld,
 }
 

@@ -2,6 +2,7 @@
 
 pub mod baseline;
 pub mod batch;
+pub mod books;
 pub mod budget;
 pub mod count_list;
 pub mod order;

@@ -148,3 +148,23 @@ async fn a_close_survives_the_kill_of_its_leader() {
     books.cluster.start_node(leader);
     books.assert_every_node_reports(&closed, "after the old leader's return").await;
 }
+
+#[tokio::test]
+async fn purchases_are_at_the_cost_in_the_suppliers_order() {
+    let books = Books::start(1).await;
+    books.stock("oil", pesos(1000), 1).await;
+    let files = [
+        "Pedido,SKU,Cantidad,Costo unitario,Costo\nP1,oil,10,12.50,125.00\n",
+        "Pedido;SKU;Cantidad;Precio unitario;Importe\nP2;oil;10;12,50;125,00\n",
+        "PO number,SKU,Quantity,Cost,Unit price\nP3,oil,10,12.50,19.99\n",
+    ];
+    for file in files {
+        std::fs::write(books.dir.path().join("order.csv"), file).unwrap();
+        books.run("transfer import order.csv --as deliveries --to East").await;
+    }
+    let orders = books.get("/transfers?storeId=East").await;
+    for order in orders["transfers"].as_array().unwrap() {
+        books.run(&format!("transfer receive {} 10", order["transferId"].as_str().unwrap())).await;
+    }
+    assert_fields(&books.figures(1, None).await, json!({"received": 37_500, "priceVariance": 7500}));
+}

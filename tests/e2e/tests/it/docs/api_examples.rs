@@ -29,6 +29,7 @@ const VARYING: &[&str] = &[
     "at",
     "behind",
     "catalogDigest",
+    "closedAt",
     "clusterId",
     "clusterTimeMs",
     "committedAt",

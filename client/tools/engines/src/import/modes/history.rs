@@ -31,7 +31,7 @@ pub struct Since {
     pub written_off: u64,
     /// Whether the row has a later count, so that this one changes nothing.
     pub is_superseded: bool,
-    /// Whether the row was created after the count. Only [`read_with_creations`] sets this for a row that has not moved since.
+    /// Whether the row was created after the count, and has no event from before it. Only [`read_with_creations`] sets this for a row that has not moved since.
     pub is_created: bool,
     /// If the cluster cannot look back as far as the count, the oldest sequence number that it can read.
     out_of_reach: Option<u64>,
@@ -145,6 +145,7 @@ async fn read_row(
     let mut counted: Option<Movement> = None;
     let (mut reads, mut reversed) = (0, Vec::new());
     let mut first_merged = 0;
+    let mut has_earlier_event = false;
     while let Some(Record::Movement(movement)) = history.try_next().await? {
         if counted.take().is_some_and(|counted| !cancels(&counted, &movement)) {
             return Ok(Since { is_superseded: true, ..Since::default() });
@@ -158,7 +159,8 @@ async fn read_row(
             if is_of_merge(&movement) {
                 since.net_change = since.net_change.saturating_sub(first_merged);
             }
-            return Ok(Since { is_created: parse_time(&movement.at)? > as_of, out_of_reach: None, ..since });
+            let is_created = !has_earlier_event && parse_time(&movement.at)? > as_of;
+            return Ok(Since { is_created, out_of_reach: None, ..since });
         }
         if reads == MAX_LOOKUP_MOVEMENTS {
             return Ok(Since { out_of_reach: Some(movement.seq + 1), ..since });
@@ -169,6 +171,7 @@ async fn read_row(
             (stated, _) => parse_time(stated.as_ref().unwrap_or(&movement.at))? <= as_of,
         };
         if is_included {
+            has_earlier_event = true;
             continue;
         }
         since.net_change = since.net_change.saturating_add(movement.goods_moved());

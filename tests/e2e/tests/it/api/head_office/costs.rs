@@ -38,7 +38,7 @@ async fn a_posted_stocktake_keeps_the_cost_of_its_time_and_limited_roles_see_no_
         let refused = chain.node.send(Method::PUT, "/catalog/mug", &[], Some(body)).await.expect(400).body;
         assert!(text(&refused["detail"]).contains("costFrom"), "{refused}");
     }
-    let repair = json!({"op": "putCatalogItem", "itemId": "mug", "cost": euros(25), "costFrom": "1970-01-01T00:00:00Z"});
+    let repair = json!({"op": "putCatalogItem", "itemId": "mug", "cost": euros(25), "costFrom": "1970-01-01T00:00:00Z", "replaceLaterCosts": true});
     chain.post("/batch", json!({"commands": [repair]})).await;
     assert_eq!(chain.get("/catalog/mug").await.get("costHistory"), None);
     assert_eq!(value().await, euros(-250));

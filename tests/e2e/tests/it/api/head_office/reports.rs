@@ -97,13 +97,10 @@ async fn a_closed_period_keeps_its_costs_and_has_the_goods_in_transit_and_a_late
         "opening": 0, "received": 124 * 635, "transferredOut": 12 * 635, "sold": 30 * 635, "lost": 2 * 635, "revaluation": 0,
         "closing": 80 * 635,
     });
-    let first_page = json!({"stores": [{"storeId": "East", "values": [east]}], "next": "0.West"});
+    let first_page = json!({"stores": [{"storeId": "East", "values": [east]}], "next": "East"});
     chain.assert_has(&format!("/report/period?{closed}&limit=1"), first_page).await;
     let west = json!({"stores": [{"values": [{"closing": 0, "inTransitClosing": 12 * 635}]}]});
-    // A page that begins within a store follows each row instead of the store's index.
-    for after in ["0.West", "1.West"] {
-        chain.assert_has(&format!("/report/period?{closed}&after={after}"), west.clone()).await;
-    }
+    chain.assert_has(&format!("/report/period?{closed}&after=East"), west).await;
     let values =
         json!([{"value": [euros(80 * 635)]}, {"items": 0, "inTransit": {"value": [euros(12 * 635)]}}]);
     chain.assert_has(&format!("/report/stock-value?at={}", day(5)), json!({"stores": values})).await;

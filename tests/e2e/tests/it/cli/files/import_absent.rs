@@ -89,6 +89,16 @@ async fn zeroing_needs_consent_and_keeps_what_happened_after_the_export() {
 }
 
 #[tokio::test]
+async fn a_row_that_was_created_for_an_event_before_the_export_is_zeroed() {
+    let shop = shop_with("S1,A,5\nS1,GONE,0\n").await;
+    shop.run(&format!("sku receive S1/GONE 7 --occurred-at {}", minutes_ago(120)), 0).await;
+    shop.write("night.csv", &format!("{HEADER}S1,A,4\n"));
+    shop.run(&format!("import night.csv --mode set --as-of {} --zero-absent --yes", minutes_ago(60)), 0)
+        .await;
+    assert_eq!(balances(&shop, ["A", "GONE"]).await, [4, 0]);
+}
+
+#[tokio::test]
 async fn a_row_whose_line_is_rejected_or_skipped_is_never_zeroed() {
     let shop = shop_with("S1,A,5\nS1,BAD,6\nS1,UNSTOCKED,4\nS1,4006381333931,8\nS1,GONE,7\n").await;
     let sync =

@@ -51,9 +51,21 @@ async fn the_commands_of_the_report_guide_keep_a_promise_and_close_a_month() {
         assert!(shown.contains(line), "{line:?} is not in {shown}");
     }
     let month = std::fs::read_to_string(dir.path().join("month.csv")).unwrap();
-    assert!(month.contains("\nTOTAL,,") && month.ends_with(",0.00,584.20,0.00,0.00,0.00\n"), "{month}");
+    assert!(
+        month.contains("\nTOTAL,,") && month.ends_with(",0.00,584.20,0.00,0.00,0.00,0.00,0.00,0.00,false\n"),
+        "{month}"
+    );
     let total = cluster.http(0).get("/report").await.expect(200).body["total"].take();
     assert_eq!([&total["kept"], &total["moved"], &total["broken"]], [1, 1, 0], "{shown}");
+}
+
+#[tokio::test]
+async fn the_commands_of_the_closing_guide_average_a_cost_and_keep_a_closed_month() {
+    let (cluster, _, shown) = follow("closing.md").await;
+    for figures in ["375.00 75.00 180.00", "375.00 195.00", " 780.00 -26.00 ", " 754.00 "] {
+        assert!(shown.contains(figures), "{figures:?} is not in {shown}");
+    }
+    assert_eq!(cluster.http(0).get("/catalog/oil").await.expect(200).body["cost"]["amountMinor"], 600);
 }
 
 #[tokio::test]

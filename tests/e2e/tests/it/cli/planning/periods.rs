@@ -46,6 +46,7 @@ async fn a_closed_period_keeps_its_totals_until_it_is_reopened() {
     let closed =
         [&format!("This closes all days through {through}"), "(total) EUR 0.00 20.00 0.00 0.00 0.00 20.00"];
     shell.shows(&format!("period close --through {through}"), 0, &closed).await;
+    shell.shows(&format!("period close --through {through}"), 0, &["already closed", closed[1]]).await;
     shell.shows("period list", 0, &[&format!("(start) {through} UTC closed")]).await;
 
     shell.json(&format!("sku sale S1/OIL 1 --occurred-at {early}")).await;

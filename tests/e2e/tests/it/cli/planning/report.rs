@@ -85,12 +85,12 @@ async fn late_reports_and_reversals_correct_the_counts_and_losses() {
     .await;
     run_all(&shell, &["sku adjust S1/A -2 --reason damaged", "sku count S1/A 14"]).await;
     let report = shell.json("report").await;
-    assert_eq!(totals(&report["total"], ["counts", "exactCounts", "lostUnits", "foundUnits"]), [2, 1, 3, 0]);
+    assert_eq!(totals(&report["total"], ["counts", "exactCounts", "lostUnits", "foundUnits"]), [3, 0, 11, 8]);
     assert_eq!(
         report["losses"],
         json!([
+            {"reason": "missing at a count", "units": 9, "lostByUnit": [{"qty": 9}]},
             {"reason": "damaged", "units": 2, "lostByUnit": [{"qty": 2}]},
-            {"reason": "missing at a count", "units": 1, "lostByUnit": [{"qty": 1}]},
         ])
     );
     shell.json("sku create S2/A 50").await;

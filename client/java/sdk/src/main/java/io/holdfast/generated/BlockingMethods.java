@@ -769,12 +769,12 @@ public abstract class BlockingMethods {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/transfers").with(query)), "transfers", "after", 1000, Transfer::new));
   }
 
-  /** Change when goods are expected, or a delivery's quantity: <code>PATCH /transfers/{transferId}</code>. */
+  /** Change when goods are expected, or a delivery's quantity or cost: <code>PATCH /transfers/{transferId}</code>. */
   public Transfer changeTransfer(String transferId, TransferChange body) {
     return changeTransfer(transferId, body, null);
   }
 
-  /** Change when goods are expected, or a delivery's quantity: <code>PATCH /transfers/{transferId}</code>. */
+  /** Change when goods are expected, or a delivery's quantity or cost: <code>PATCH /transfers/{transferId}</code>. */
   public Transfer changeTransfer(String transferId, TransferChange body, String idempotencyKey) {
     return Caller.await(caller.send(() -> Call.write("PATCH", Call.path("/transfers/{transferId}", transferId), body, idempotencyKey), Transfer::new));
   }
@@ -1172,6 +1172,46 @@ public abstract class BlockingMethods {
   /** Report each item's opening balance, movements and closing balance: <code>GET /report/items</code>. */
   public Pages<ItemMovements> itemReport(ItemReportQuery query) {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/report/items").with(query)), "items", "after", 1000, ItemMovements::new));
+  }
+
+  /** Get the chain's time zone: <code>GET /time-zone</code>. */
+  public ChainTimeZone timeZone() {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read("/time-zone")), ChainTimeZone::new));
+  }
+
+  /** Set the chain's time zone: <code>PUT /time-zone</code>. */
+  public ChainTimeZone setTimeZone(NewTimeZone body) {
+    return setTimeZone(body, null);
+  }
+
+  /** Set the chain's time zone: <code>PUT /time-zone</code>. */
+  public ChainTimeZone setTimeZone(NewTimeZone body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("PUT", "/time-zone", body, idempotencyKey), ChainTimeZone::new));
+  }
+
+  /** List the closed periods, and the progress of a close: <code>GET /periods</code>. */
+  public PeriodList periods() {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read("/periods")), PeriodList::new));
+  }
+
+  /** Close the days since the last close, in the background: <code>POST /periods/close</code>. */
+  public PeriodList closePeriod(PeriodClose body) {
+    return closePeriod(body, null);
+  }
+
+  /** Close the days since the last close, in the background: <code>POST /periods/close</code>. */
+  public PeriodList closePeriod(PeriodClose body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("POST", "/periods/close", body, idempotencyKey), PeriodList::new));
+  }
+
+  /** Reopen the last period, in the background: <code>POST /periods/reopen</code>. */
+  public PeriodList reopenPeriod(PeriodReopening body) {
+    return reopenPeriod(body, null);
+  }
+
+  /** Reopen the last period, in the background: <code>POST /periods/reopen</code>. */
+  public PeriodList reopenPeriod(PeriodReopening body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("POST", "/periods/reopen", body, idempotencyKey), PeriodList::new));
   }
 
   /** Create a subscription or rotate its secret: <code>POST /subscriptions</code>. */

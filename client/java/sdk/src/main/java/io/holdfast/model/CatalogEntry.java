@@ -36,8 +36,8 @@ public final class CatalogEntry extends JsonModel {
   /** The current cost. If absent, it stays as it is. Null removes it. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
-  /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-   * absent, a changed cost applies from now. May be null. */
+  /** The time from which <code>cost</code> applies until the next dated cost, in RFC 3339. It cannot be in the future or in a
+   * closed period. If absent, a changed cost applies from now. May be null. */
   public Instant costFrom() { return read("costFrom", node -> Instant.parse(node.asString())); }
 
   /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
@@ -49,6 +49,9 @@ public final class CatalogEntry extends JsonModel {
 
   /** The name that people know the item by. May be null. */
   public String name() { return read("name", node -> node.asString("")); }
+
+  /** Whether a cost with <code>costFrom</code> takes the place of all later ones. */
+  public boolean replaceLaterCosts() { return at("replaceLaterCosts").asBoolean(false); }
 
   /** Who supplies the item. If absent, it stays as it is. Null removes it. May be null. */
   public String supplier() { return read("supplier", node -> node.asString("")); }
@@ -89,8 +92,8 @@ public final class CatalogEntry extends JsonModel {
     /** The current cost. If absent, it stays as it is. Null removes it. */
     public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
-    /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-     * absent, a changed cost applies from now. */
+    /** The time from which <code>cost</code> applies until the next dated cost, in RFC 3339. It cannot be in the future or in a
+     * closed period. If absent, a changed cost applies from now. */
     public Builder costFrom(Instant value) { set("costFrom", value, true); return this; }
 
     /** If set, the request is refused with <code>version_conflict</code> unless the entry has this <code>version</code>, or
@@ -106,6 +109,9 @@ public final class CatalogEntry extends JsonModel {
 
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }
+
+    /** Whether a cost with <code>costFrom</code> takes the place of all later ones. */
+    public Builder replaceLaterCosts(boolean value) { set("replaceLaterCosts", value, false); return this; }
 
     /** Who supplies the item. If absent, it stays as it is. Null removes it. */
     public Builder supplier(String value) { set("supplier", value, true); return this; }

@@ -27,12 +27,15 @@ public final class CatalogItem extends JsonModel {
   /** The contents of a kit. It is empty for an item that is stocked itself. */
   public List<CatalogComponent> components() { return readList("components", CatalogComponent::new); }
 
-  /** The current cost. A role without costs and a store's copy do not get it. May be null. */
+  /** The current cost of one, rounded to a minor unit. A role without costs and a store's copy do not get it. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever
    * <code>cost</code> is hidden. */
   public List<DatedCost> costHistory() { return readList("costHistory", DatedCost::new); }
+
+  /** The same without rounding, if it is stated for more than one or is a closed period's average. May be null. */
+  public ItemCost exactCost() { return read("exactCost", ItemCost::new); }
 
   /** The item. */
   public String itemId() { return read("itemId", node -> node.asString("")); }
@@ -66,6 +69,9 @@ public final class CatalogItem extends JsonModel {
 
   /** How files, tills and pages state the item's quantities, if not as whole pieces. May be null. */
   public Unit unit() { return read("unit", Unit::new); }
+
+  /** Present if the item's quantities have been converted from whole numbers. May be null. */
+  public UnitConversion unitConversion() { return read("unitConversion", UnitConversion::new); }
 
   /** The value for <code>ifVersion</code>. It changes with the entry's content, in no order. A store's copy leaves it out.
    * May be null. */

@@ -15,8 +15,11 @@ public final class DatedCost extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static DatedCost fromPlain(Map<String, Object> fields) { return new DatedCost(Json.tree(fields)); }
 
-  /** The cost. Absent if it was removed at that time. May be null. */
+  /** The rounded cost of one. Absent if it was removed at that time. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
+
+  /** The cost as it was stated, if that is for more than one. May be null. */
+  public ItemCost exactCost() { return read("exactCost", ItemCost::new); }
 
   /** The time from which it applied, in UTC. The first cost also covers the time before, and may have the start of 1970. */
   public Instant from() { return read("from", node -> Instant.parse(node.asString())); }

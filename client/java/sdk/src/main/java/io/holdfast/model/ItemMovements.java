@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** One item of an item report. It includes the items that were merged into it. */
+/** One item of an item report. It includes the items that had been merged into it by the last day. */
 public final class ItemMovements extends JsonModel {
   public ItemMovements(JsonNode json) { super(json); }
 

@@ -17,13 +17,13 @@ public final class ItemReportQuery extends JsonModel {
   /** The store. May be null. */
   public String storeId() { return read("storeId", node -> node.asString("")); }
 
-  /** The first day, at most 365 days ago. Without it, the report covers four weeks. May be null. */
+  /** The first day. Without it, the report covers four weeks, or the closed period that ends on <code>to</code>. May be null. */
   public String from() { return read("from", node -> node.asString("")); }
 
   /** The last day. The default is today. May be null. */
   public String to() { return read("to", node -> node.asString("")); }
 
-  /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is UTC. May be null. */
+  /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is the chain's. May be null. */
   public String timeZone() { return read("timeZone", node -> node.asString("")); }
 
   /** Only items of this category. May be null. */
@@ -43,13 +43,13 @@ public final class ItemReportQuery extends JsonModel {
     /** The store. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }
 
-    /** The first day, at most 365 days ago. Without it, the report covers four weeks. */
+    /** The first day. Without it, the report covers four weeks, or the closed period that ends on <code>to</code>. */
     public Builder from(String value) { set("from", value, false); return this; }
 
     /** The last day. The default is today. */
     public Builder to(String value) { set("to", value, false); return this; }
 
-    /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is UTC. */
+    /** The IANA time zone of the days, such as <code>Europe/Madrid</code>. The default is the chain's. */
     public Builder timeZone(String value) { set("timeZone", value, false); return this; }
 
     /** Only items of this category. */

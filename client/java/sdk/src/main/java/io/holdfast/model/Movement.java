@@ -42,6 +42,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The sequence number of the movement that this one reverses or cancels. May be null. */
   public Long corrects() { return read("corrects", node -> node.asLong(0)); }
 
+  /** For <code>RECEIVED</code>: its invoice cost. Only the ledger's pages have it, for the roles that see costs. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
   /** For a count: the units that were counted. Absent on records from before release 0.4. May be null. */
   public Long counted() { return read("counted", node -> node.asLong(0)); }
 

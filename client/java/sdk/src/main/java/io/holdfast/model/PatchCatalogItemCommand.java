@@ -40,8 +40,8 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
   /** The current cost. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
-  /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-   * absent, a changed cost applies from now. May be null. */
+  /** The time from which <code>cost</code> applies until the next dated cost, in RFC 3339. It cannot be in the future or in a
+   * closed period. If absent, a changed cost applies from now. May be null. */
   public Instant costFrom() { return read("costFrom", node -> Instant.parse(node.asString())); }
 
   /** May be null. */
@@ -63,6 +63,9 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
 
   /** Barcodes to remove, if the item has them, before any are added. */
   public List<String> removeCodes() { return readList("removeCodes", node -> node.asString("")); }
+
+  /** Whether a cost with <code>costFrom</code> takes the place of all later ones. */
+  public boolean replaceLaterCosts() { return at("replaceLaterCosts").asBoolean(false); }
 
   /** Who supplies the item. May be null. */
   public String supplier() { return read("supplier", node -> node.asString("")); }
@@ -110,8 +113,8 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
     /** The current cost. */
     public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
-    /** The time from which <code>cost</code> applies, in RFC 3339 and not in the future. It replaces all later costs. If
-     * absent, a changed cost applies from now. */
+    /** The time from which <code>cost</code> applies until the next dated cost, in RFC 3339. It cannot be in the future or in a
+     * closed period. If absent, a changed cost applies from now. */
     public Builder costFrom(Instant value) { set("costFrom", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
@@ -137,6 +140,9 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
 
     /** Barcodes to remove, if the item has them, before any are added. */
     public Builder removeCodes(String... values) { return removeCodes(Arrays.asList(values)); }
+
+    /** Whether a cost with <code>costFrom</code> takes the place of all later ones. */
+    public Builder replaceLaterCosts(boolean value) { set("replaceLaterCosts", value, false); return this; }
 
     /** Who supplies the item. */
     public Builder supplier(String value) { set("supplier", value, true); return this; }

@@ -16,6 +16,10 @@ public final class Receive extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static Receive fromPlain(Map<String, Object> fields) { return new Receive(Json.tree(fields)); }
 
+  /** The invoice cost of a <code>DELIVERY</code>. Defaults to that of the expected delivery that has its
+   * <code>reference</code>. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
   /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires
    * <code>occurredAt</code>. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
@@ -55,6 +59,10 @@ public final class Receive extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** The invoice cost of a <code>DELIVERY</code>. Defaults to that of the expected delivery that has its
+     * <code>reference</code>. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires
      * <code>occurredAt</code>. */

@@ -16,8 +16,11 @@ public final class ReceiveTransfer extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static ReceiveTransfer fromPlain(Map<String, Object> fields) { return new ReceiveTransfer(Json.tree(fields)); }
 
-  /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+  /** Whether <code>qty</code> may exceed what is in transit or, between stores, was lost there. All of it is booked. */
   public boolean allowExcess() { return at("allowExcess").asBoolean(false); }
+
+  /** The invoice cost of a supplier's goods. Defaults to the delivery's. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
    * units that this reporter has yet to report. May be null. */
@@ -42,8 +45,11 @@ public final class ReceiveTransfer extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+    /** Whether <code>qty</code> may exceed what is in transit or, between stores, was lost there. All of it is booked. */
     public Builder allowExcess(boolean value) { set("allowExcess", value, false); return this; }
+
+    /** The invoice cost of a supplier's goods. Defaults to the delivery's. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
      * units that this reporter has yet to report. */

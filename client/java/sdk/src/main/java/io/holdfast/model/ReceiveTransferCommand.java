@@ -16,8 +16,11 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static ReceiveTransferCommand fromPlain(Map<String, Object> fields) { return new ReceiveTransferCommand(Json.tree(fields)); }
 
-  /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+  /** Whether <code>qty</code> may exceed what is in transit or, between stores, was lost there. All of it is booked. */
   public boolean allowExcess() { return at("allowExcess").asBoolean(false); }
+
+  /** The invoice cost of a supplier's goods. Defaults to the delivery's. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
@@ -49,8 +52,11 @@ public final class ReceiveTransferCommand extends JsonModel implements BatchComm
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "receiveTransfer", false); }
 
-    /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+    /** Whether <code>qty</code> may exceed what is in transit or, between stores, was lost there. All of it is booked. */
     public Builder allowExcess(boolean value) { set("allowExcess", value, false); return this; }
+
+    /** The invoice cost of a supplier's goods. Defaults to the delivery's. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 

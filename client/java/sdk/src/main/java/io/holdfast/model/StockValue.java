@@ -24,6 +24,9 @@ public final class StockValue extends JsonModel {
   /** Those of them whose balance is negative, which lowers <code>value</code>. */
   public long negativeItems() { return at("negativeItems").asLong(0); }
 
+  /** The part of <code>value</code> that comes from those rows. Absent if there is none. */
+  public List<Money> negativeValue() { return readList("negativeValue", Money::new); }
+
   /** The quantities by unit. */
   public List<UnitTotal> onHand() { return readList("onHand", UnitTotal::new); }
 

@@ -23,7 +23,7 @@ public final class StockValueQuery extends JsonModel {
   /** A past time in RFC 3339, or a date for the end of that day. The default is now. May be null. */
   public String at() { return read("at", node -> node.asString("")); }
 
-  /** The IANA time zone of a date in <code>at</code>. The default is UTC. May be null. */
+  /** The IANA time zone of a date in <code>at</code>. The default is the chain's. May be null. */
   public String timeZone() { return read("timeZone", node -> node.asString("")); }
 
   /** The maximum page size. Defaults to 100. May be null. */
@@ -43,7 +43,7 @@ public final class StockValueQuery extends JsonModel {
     /** A past time in RFC 3339, or a date for the end of that day. The default is now. */
     public Builder at(String value) { set("at", value, false); return this; }
 
-    /** The IANA time zone of a date in <code>at</code>. The default is UTC. */
+    /** The IANA time zone of a date in <code>at</code>. The default is the chain's. */
     public Builder timeZone(String value) { set("timeZone", value, false); return this; }
 
     /** The maximum page size. Defaults to 100. */

@@ -18,7 +18,8 @@ public final class StocktakeLine extends JsonModel {
   /** The sum of its tallies, or null if it has none. May be null. */
   public Long counted() { return read("counted", node -> node.asLong(0)); }
 
-  /** When its count occurs, in RFC 3339. Absent if it has no tally. May be null. */
+  /** When its count occurs, in RFC 3339. Absent for an uncounted row, unless a tally precedes <code>openedAt</code>. May be
+   * null. */
   public String countedAt() { return read("countedAt", node -> node.asString("")); }
 
   /** What the books had at the time of the count. Absent if the count is superseded or has failed. May be null. */

@@ -31,6 +31,10 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
    * multiplied by the code's quantity. May be null. */
   public String code() { return read("code", node -> node.asString("")); }
 
+  /** The invoice cost of a <code>RECEIPT</code>. Its <code>per</code> counts pieces or whole units, even if <code>code</code>
+   * stands for a case. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
   /** May be null. */
   public Long counted() { return read("counted", node -> node.asLong(0)); }
 
@@ -132,6 +136,10 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
     /** A barcode from the catalog, in place of <code>itemId</code>. <code>qty</code> and <code>counted</code> are then
      * multiplied by the code's quantity. */
     public Builder code(String value) { set("code", value, true); return this; }
+
+    /** The invoice cost of a <code>RECEIPT</code>. Its <code>per</code> counts pieces or whole units, even if <code>code</code>
+     * stands for a case. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     public Builder counted(long value) { set("counted", value, true); return this; }
 

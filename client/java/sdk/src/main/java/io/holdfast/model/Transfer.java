@@ -18,6 +18,9 @@ public final class Transfer extends JsonModel {
   /** For goods from a block, the <code>holdId</code> of the block that their latest arrival created. May be null. */
   public String blockId() { return read("blockId", node -> node.asString("")); }
 
+  /** The cost at which a supplier's goods were ordered. Only reads have it, for the roles that see costs. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
   /** When it was announced, requested or shipped, in RFC 3339. Only a search has it, while the ledger has that movement. May
    * be null. */
   public String createdAt() { return read("createdAt", node -> node.asString("")); }
@@ -67,7 +70,7 @@ public final class Transfer extends JsonModel {
   /** When the goods left the source store, in RFC 3339. Absent if that was before model version 11. May be null. */
   public String shippedAt() { return read("shippedAt", node -> node.asString("")); }
 
-  /** The quantity written off because it will never arrive. */
+  /** The quantity written off because it did not arrive, less what has turned up since. */
   public long shortfall() { return at("shortfall").asLong(0); }
 
   /** <code>SHIPPED</code>, <code>RECEIVED</code> or <code>CANCELLED</code>, or <code>REQUESTED</code> for an open request. */

@@ -9,12 +9,16 @@ import java.time.Instant;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Changes an open transfer or delivery. At least one of <code>expectedAt</code> and <code>qty</code> is required. */
+/** Changes an open transfer or delivery. At least one of <code>expectedAt</code>, <code>qty</code> and <code>cost</code> is
+ * required. */
 public final class TransferChange extends JsonModel {
   public TransferChange(JsonNode json) { super(json); }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static TransferChange fromPlain(Map<String, Object> fields) { return new TransferChange(Json.tree(fields)); }
+
+  /** The new cost of a supplier's delivery. The units that have arrived keep theirs. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
 
   /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asString())); }
@@ -29,6 +33,9 @@ public final class TransferChange extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** The new cost of a supplier's delivery. The units that have arrived keep theirs. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
     public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }

@@ -20,6 +20,9 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
   /** Whether the goods of a transfer between stores arrive in the same step. */
   public boolean atOnce() { return at("atOnce").asBoolean(false); }
 
+  /** The cost at which a supplier's goods were ordered. Receipts that state none are booked at it. May be null. */
+  public ItemCost cost() { return read("cost", ItemCost::new); }
+
   /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asString())); }
 
@@ -68,6 +71,9 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
 
     /** Whether the goods of a transfer between stores arrive in the same step. */
     public Builder atOnce(boolean value) { set("atOnce", value, false); return this; }
+
+    /** The cost at which a supplier's goods were ordered. Receipts that state none are booked at it. */
+    public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
     /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
     public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
