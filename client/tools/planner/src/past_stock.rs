@@ -65,7 +65,7 @@ pub struct PastStock {
     at: UtcMillis,
     table: RowTable<Replayed>,
     /// The quantities of the late counts up to `at`, by sequence number.
-    late_counts: HashMap<u64, u64>,
+    late_counts: HashMap<u64, i64>,
     /// The item of the last row that a merge has adjusted. A rename empties the old row just before it creates the new one.
     merged_item: Option<String>,
     /// For a row that got its name after `at`, the name that it had then.
@@ -114,6 +114,7 @@ impl PastStock {
             (new.qty, new.on_hand) = (scaled(new.qty), scaled(new.on_hand));
             new.reserved = new.reserved.saturating_mul(factor);
             new.counted = new.counted.map(|counted| counted.saturating_mul(factor));
+            new.deficit = new.deficit.saturating_mul(factor);
         } else if movement.kind == "COUNTED"
             && movement.book_entry
             && movement.reason.as_deref() == Some(UNIT_CONVERSION)
@@ -161,7 +162,7 @@ impl PastStock {
                 late.out_of_reach += 1;
                 continue;
             }
-            row.on_hand = counted.cast_signed();
+            row.on_hand = *counted;
             row.rebased_at = Some(count.at);
             late.earliest = Some(late.earliest.map_or(count.at, |earliest| earliest.min(count.at)));
         }

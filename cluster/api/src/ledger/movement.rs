@@ -105,6 +105,8 @@ open_responses! {
         reporter?: Option<String>,
         /// For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs.
         cost?: Option<Box<ItemCost>>,
+        /// For a book entry of a negative balance: how far that is below 0.
+        deficit?: u64,
     }
 }
 
@@ -190,6 +192,7 @@ impl From<&model::Movement> for Movement {
             run_id: tagged.run.map(|run| run.to_string()),
             sellable: None,
             cost: None,
+            deficit: movement.deficit(),
             reporter: movement.reporter().map(|reporter| reporter.name().to_owned()),
             staff: tagged.staff.as_ref().map(ToString::to_string),
             book_entry: tagged.book_entry,
@@ -246,10 +249,10 @@ impl Movement {
         self.kind == "COUNTED" && self.book_entry && self.run_id.is_some() && self.counted.is_none()
     }
 
-    /// The units on hand that a count has stated. They are unknown for a negative book entry, and on records from before release 0.4.
+    /// The units on hand that a count has stated. They are unknown on records from before release 0.4.
     #[must_use]
-    pub fn stated_on_hand(&self) -> Option<u64> {
-        self.counted.filter(|_| !self.is_of_negative_balance())
+    pub fn stated_on_hand(&self) -> Option<i64> {
+        Some(self.counted?.cast_signed() - self.deficit.cast_signed())
     }
 
     /// Whether the movement restates a negative balance, and so is no sale even if it has that kind.

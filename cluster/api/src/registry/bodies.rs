@@ -1,7 +1,5 @@
 //! Request and response bodies for the registry, which holds the stores' webhook subscriptions and dead letters.
 
-use std::collections::BTreeMap;
-
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_model::{
@@ -10,8 +8,8 @@ use holdfast_model::{
     Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView, WebhookUrl,
 };
 use serde::{Deserialize, Serialize};
-use serde_json::value::RawValue;
 
+use super::hidden_costs::{WITHHELD_REASON, without_cost};
 use super::post_url::read_post_url;
 use crate::ledger::signal_names;
 use crate::wire::macros::{open_requests, open_responses};
@@ -320,12 +318,11 @@ fn decode_body(base64: &str) -> Result<Vec<u8>, String> {
 impl DeadLetter {
     /// Removes the invoice cost from the event in the body, for a caller that may not see costs.
     pub fn hide_cost(&mut self) {
-        let body = STANDARD.decode(&self.body_base64).unwrap_or_default();
-        if let Ok(mut event) = serde_json::from_slice::<BTreeMap<String, &RawValue>>(&body)
-            && event.remove("cost").is_some()
-        {
-            self.body_base64 = STANDARD.encode(serde_json::to_vec(&event).unwrap_or_default());
+        let body = without_cost(&self.body().unwrap_or_default());
+        if body.is_none() {
+            WITHHELD_REASON.clone_into(&mut self.reason);
         }
+        self.body_base64 = STANDARD.encode(body.unwrap_or_default());
     }
 }
 

@@ -3,6 +3,7 @@
 use holdfast_model::{Code, DeadLetterView, ItemId, LetterGroupView, LetterKind, StoreId};
 
 use super::direction_name;
+use super::hidden_costs::{WITHHELD_REASON, without_cost};
 use crate::time::rfc3339;
 use crate::wire::macros::open_responses;
 
@@ -56,13 +57,16 @@ open_responses! {
 impl DeadLetterGroups {
     /// Creates the list.
     #[must_use]
-    pub fn new(groups: &[LetterGroupView], complete: bool) -> Self {
-        Self { groups: groups.iter().map(DeadLetterGroup::from).collect(), complete }
+    pub fn new(groups: &[LetterGroupView], complete: bool, shows_costs: bool) -> Self {
+        Self {
+            groups: groups.iter().map(|group| DeadLetterGroup::of(group, shows_costs)).collect(),
+            complete,
+        }
     }
 }
 
-impl From<&LetterGroupView> for DeadLetterGroup {
-    fn from(group: &LetterGroupView) -> Self {
+impl DeadLetterGroup {
+    fn of(group: &LetterGroupView, shows_costs: bool) -> Self {
         Self {
             kind: if group.kind == LetterKind::Notice { "NOTICE" } else { "FAILURE" }.to_owned(),
             direction: direction_name(group.newest.direction).to_owned(),
@@ -72,17 +76,18 @@ impl From<&LetterGroupView> for DeadLetterGroup {
             count: group.count,
             stores: group.stores,
             newest_at: rfc3339(group.newest.at_utc),
-            letters: group.oldest.iter().map(GroupedLetter::from).collect(),
+            letters: group.oldest.iter().map(|letter| GroupedLetter::of(letter, shows_costs)).collect(),
         }
     }
 }
 
-impl From<&DeadLetterView> for GroupedLetter {
-    fn from(letter: &DeadLetterView) -> Self {
+impl GroupedLetter {
+    fn of(letter: &DeadLetterView, shows_costs: bool) -> Self {
+        let is_shown = shows_costs || without_cost(letter.body.as_bytes()).is_some();
         Self {
             dead_letter_id: letter.letter.to_string(),
             store_id: letter.store.clone(),
-            reason: letter.reason.to_string(),
+            reason: if is_shown { letter.reason.as_str() } else { WITHHELD_REASON }.to_owned(),
             at: rfc3339(letter.at_utc),
         }
     }

@@ -2,6 +2,7 @@
 
 mod bodies;
 mod groups;
+mod hidden_costs;
 mod post_url;
 pub(crate) mod routes;
 #[cfg(feature = "openapi")]

@@ -44,6 +44,10 @@ impl Column {
     pub const fn account(self) -> usize {
         if matches!(self, Self::InTransit | Self::LostInTransit) { IN_TRANSIT } else { ON_HAND }
     }
+
+    pub const fn is_of_transfer(self) -> bool {
+        matches!(self, Self::TransferredIn | Self::TransferCancelled | Self::TransferredOut | Self::InTransit)
+    }
 }
 
 /// A change of one item's units in a store, or on their way to it.
@@ -118,6 +122,9 @@ impl Poster {
                 _ => None,
             });
             post(occurred(movement), column, movement.goods_moved(), detail);
+        } else if occurred(movement) < movement.at_utc {
+            // It moves no goods here, but shows that its row existed.
+            post(occurred(movement), Column::Corrected, 0, None);
         }
     }
 }

@@ -155,7 +155,7 @@ impl StoreFlow {
         self.add_to(position, posting);
     }
 
-    fn add_to(&mut self, position: usize, posting: Posting) {
+    fn add_to(&mut self, position: usize, mut posting: Posting) {
         let Posting { at, seq, column, change, .. } = posting;
         // Before its rename the row had the old id, so the units stay with that until then.
         if let Some((renamed_at, _, old)) =
@@ -165,6 +165,10 @@ impl StoreFlow {
             let price = Price::Merged(self.rows[old].books.cost_at(renamed_at));
             self.rows[old].books.add(renamed_at, -change, moved, price);
             self.rows[position].books.add(renamed_at, change, moved, price);
+            // Both ends of a transfer must value it alike, and the other one may have had the new id all along.
+            if column.is_of_transfer() && self.rows[position].books.cost_at(at).is_some() {
+                posting.detail.get_or_insert_with(|| Box::new(Detail::MergedFrom(posting.item.clone())));
+            }
             return self.add_to(old, posting);
         }
         let (source, price) = match posting.detail.as_deref() {

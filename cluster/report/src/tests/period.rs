@@ -297,6 +297,39 @@ fn restated_opening_stock_falls_on_the_day_when_its_row_was_created() {
     );
 }
 
+const TRANSFER: &str = "T-01981c50-0000-7000-8000-000000000001";
+
+#[test]
+fn a_late_shortfall_shows_that_its_row_had_its_opening_stock() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    shop.hour = 72;
+    shop.send(&json!({"op": "createSku", "storeId": "S3", "itemId": "mug", "available": 100}));
+    shop.send(&json!({"op": "transfer", "transferId": TRANSFER, "itemId": "mug", "fromStoreId": "S1", "toStoreId": "S3", "qty": 4, "occurredAt": at(5)}));
+    shop.send(
+        &json!({"op": "closeTransfer", "transferId": TRANSFER, "reason": "gone", "occurredAt": at(30)}),
+    );
+    assert_eq!([0, 1].map(|day| periods(&shop, "S3", day, day)[0].figures.closing), [0, 100]);
+}
+
+#[test]
+fn a_transfer_that_is_dated_before_a_merge_has_one_value_at_both_ends() {
+    let mut shop = Shop::new(MODEL_VERSION);
+    for (store, item, cost, qty) in [("S3", "p", 100, 20), ("S4", "q", 300, 0)] {
+        shop.send(&json!({"op": "putCatalogItem", "itemId": item, "cost": {"amountMinor": cost, "currency": "EUR"}}));
+        shop.send(&json!({"op": "createSku", "storeId": store, "itemId": item, "available": qty}));
+    }
+    shop.hour = 72;
+    let merge: holdfast_api::ItemMerge = serde_json::from_value(json!({"into": "q"})).unwrap();
+    shop.apply(merge.into_command("p".parse().unwrap()));
+    shop.send(&json!({"op": "transfer", "transferId": TRANSFER, "itemId": "q", "fromStoreId": "S3", "toStoreId": "S4", "qty": 7, "atOnce": true, "occurredAt": at(30)}));
+    let [from, to] = ["S3", "S4"].map(|store| amounts_of(&periods(&shop, store, 1, 1)[0]));
+    assert_eq!(
+        ["transferredOut", "revaluation", "closing"].map(|it| get(&from, "EUR", it)),
+        [2100, 1400, 1300]
+    );
+    assert_eq!(["transferredIn", "revaluation", "closing"].map(|it| get(&to, "EUR", it)), [2100, 0, 2100]);
+}
+
 #[test]
 fn an_item_whose_opening_stock_was_undone_needs_no_cost() {
     let mut shop = Shop::new(MODEL_VERSION);

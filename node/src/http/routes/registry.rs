@@ -144,7 +144,7 @@ async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     let sees_all = sees_webhook_letters(&parts);
-    let shows_costs = sees_all || Principal::of(&parts).is_none_or(|caller| caller.roles.see_costs());
+    let shows_costs = sees_costs(&parts);
     let (letters, next) = app.replica().read(|inventory| {
         let page = inventory.dead_letters(store.as_ref(), status, after, limit);
         let visible =
@@ -176,6 +176,10 @@ fn sees_webhook_letters(parts: &Parts) -> bool {
         .is_none_or(|caller| caller.roles.allow(Role::Admin) || caller.service() == Some(Service::Sync))
 }
 
+fn sees_costs(parts: &Parts) -> bool {
+    sees_webhook_letters(parts) || Principal::of(parts).is_none_or(|caller| caller.roles.see_costs())
+}
+
 async fn letter_groups(State(app): State<App>, parts: Parts) -> HandlerResult {
     let params = parse_query(&parts.uri, &["storeId", "cause", "itemId", "code", "letters", "limit"])?;
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
@@ -191,7 +195,8 @@ async fn letter_groups(State(app): State<App>, parts: Parts) -> HandlerResult {
     await_consistency(&app, &params).await?;
     let (groups, is_complete) = app.replica().read(|inventory| inventory.dead_letter_groups(&query, limit));
     let lines = groups.iter().map(|group| group.oldest.len()).sum();
-    page_response(&app, lines, move || DeadLetterGroups::new(&groups, is_complete)).await
+    let shows_costs = sees_costs(&parts);
+    page_response(&app, lines, move || DeadLetterGroups::new(&groups, is_complete, shows_costs)).await
 }
 
 async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> HandlerResult {

@@ -157,6 +157,7 @@ const RECORD: &[Column] = &[
     ("sellable", Number),
     ("reporter", Text),
     ("cost", Json),
+    ("deficit", Number),
 ];
 
 /// The columns of one line of an open hold.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_model::{Action, Merge};
 use serde_json::{Value, json};
 
-use super::shop::{ORDER, Shop, count, event, utc, void};
+use super::shop::{ORDER, Shop, at, count, event, utc, void};
 use crate::{History, PastStock, Planner, RiskPolicy};
 
 fn shop() -> Shop {
@@ -105,6 +105,15 @@ fn past_stock_has_a_late_sale_from_its_time_and_a_loss_from_its_count() {
     assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 17, 15].map(Some));
     shop.send(&void("v", "s"));
     assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 20, 15].map(Some));
+}
+
+#[test]
+fn past_stock_rests_on_a_negative_book_entry_that_arrived_after_a_count() {
+    let mut shop = Shop::new(holdfast_model::MODEL_VERSION);
+    shop.hour = 96;
+    shop.send(&count("b", 48, 10));
+    shop.send(&json!({"op": "count", "storeId": "S1", "itemId": "mug", "counted": 0, "deficit": 5, "bookEntry": true, "occurredAt": at(24)}));
+    assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, -5, 10].map(Some));
 }
 
 #[test]
