@@ -1420,6 +1420,8 @@ export interface components {
       cost?: ItemCost | null;
       /** For a count: the units that were counted. Absent on records from before release 0.4. */
       counted?: number | null;
+      /** For a book entry of a negative balance: how far that is below 0. */
+      deficit?: number;
       /** The id that the store assigned to the event that caused the movement. */
       eventId?: string | null;
       /** The first record of the same command. Absent on that record, and on movements that only reserve or release. */

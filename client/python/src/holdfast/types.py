@@ -3260,6 +3260,8 @@ class Movement(TypedDict):
     """For `RECEIVED`: its invoice cost. Only the ledger's pages have it, for the roles that see costs."""
     counted: NotRequired[int | None]
     """For a count: the units that were counted. Absent on records from before release 0.4."""
+    deficit: NotRequired[int]
+    """For a book entry of a negative balance: how far that is below 0."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
     firstSeq: NotRequired[int | None]

@@ -160,7 +160,7 @@ async fn purchases_are_at_the_cost_in_the_suppliers_order() {
     ];
     for file in files {
         std::fs::write(books.dir.path().join("order.csv"), file).unwrap();
-        books.run("transfer import order.csv --as deliveries --to East").await;
+        books.run("transfer import order.csv --as deliveries --to East --supplier Almazara").await;
     }
     let orders = books.get("/transfers?storeId=East").await;
     for order in orders["transfers"].as_array().unwrap() {

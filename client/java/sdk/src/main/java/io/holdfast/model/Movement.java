@@ -48,6 +48,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** For a count: the units that were counted. Absent on records from before release 0.4. May be null. */
   public Long counted() { return read("counted", node -> node.asLong(0)); }
 
+  /** For a book entry of a negative balance: how far that is below 0. May be null. */
+  public Long deficit() { return read("deficit", node -> node.asLong(0)); }
+
   /** The id that the store assigned to the event that caused the movement. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
