@@ -18,6 +18,8 @@ const REQUESTED: Request = Request("GET /transfers?fromStoreId={store}&status=RE
 pub const PHONE_REREADS: [Request; 2] = [REQUESTED, Request("GET /off-sale")];
 /// The stores that a phone can send goods to. It reads them at most once an hour, unless staff are sending goods.
 pub const DIRECTORY: Request = Request("GET /store-directory?limit=1000");
+/// The chain's time zone, which a phone reads once.
+pub const TIME_ZONE: Request = Request("GET /time-zone");
 /// The rows that a phone offers for counting. It reads them a few times a day.
 pub const COUNT_LIST: Request = Request("GET /stores/{store}/count-list");
 /// The stream of an agent's copy.
@@ -64,7 +66,9 @@ pub enum Device {
 impl Device {
     fn requests(self) -> Vec<Request> {
         match self {
-            Self::Phone => [&[STATUS, PHONE_COPY, DIRECTORY, COUNT_LIST][..], &PHONE_REREADS].concat(),
+            Self::Phone => {
+                [&[STATUS, PHONE_COPY, DIRECTORY, TIME_ZONE, COUNT_LIST][..], &PHONE_REREADS].concat()
+            }
             Self::Agent => vec![STATUS, AGENT_COPY, HEARTBEAT, EVENTS],
         }
     }
@@ -99,7 +103,7 @@ mod tests {
     use super::*;
 
     fn phone_and(request: &str) -> Vec<String> {
-        let reads = [STATUS, DIRECTORY, COUNT_LIST].into_iter().chain(PHONE_REREADS);
+        let reads = [STATUS, DIRECTORY, TIME_ZONE, COUNT_LIST].into_iter().chain(PHONE_REREADS);
         let reads = reads.map(|read| format!("GET {}", read.path("S1")));
         reads.chain([format!("GET {}&resume=a.1", PHONE_COPY.path("S1")), request.to_owned()]).collect()
     }

@@ -167,15 +167,6 @@ impl Agreements {
         }
     }
 
-    /// Stores in UTC when each agreement was recorded, according to the current offset.
-    pub fn pin_times(&mut self, sum: &mut u128, utc_offset_ms: i64) {
-        for agreement in self.0.iter_mut().flatten().map(Arc::make_mut) {
-            *sum = sum.wrapping_sub(agreement.terms_digest());
-            agreement.terms.recorded_at_utc = Some(agreement.terms.recorded_at.to_utc(utc_offset_ms));
-            *sum = sum.wrapping_add(agreement.terms_digest());
-        }
-    }
-
     /// Removes rows from the agreement because their book entries were undone, and adds them to `withdrawn_rows`.
     pub fn withdraw_rows(&mut self, sum: &mut u128, place: AgreementPlace, ordinals: &[usize]) {
         self.set_rows(sum, place, ordinals, false);

@@ -49,7 +49,8 @@ impl Condensed {
                 *positions.entry((posting.item.clone(), posting.column.account())).or_insert(sums.len());
             match sums.get_mut(position) {
                 Some(sum) => {
-                    (sum.change, sum.at) = (sum.change.saturating_add(posting.change), sum.at.min(posting.at))
+                    (sum.change, sum.at) =
+                        (sum.change.saturating_add(posting.change), sum.at.min(posting.at));
                 }
                 None => sums.push(Posting { detail: None, ..posting }),
             }

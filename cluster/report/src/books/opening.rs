@@ -24,7 +24,7 @@ pub fn opens_row(entry: &Movement, lookup: &impl Lookup) -> bool {
             _ if !stands || earlier.is_already_counted_correction() => {}
             MovementKind::Created => return restated_units.saturating_add(earlier.qty) == 0 || time < at,
             MovementKind::Counted if at == OPENING_TIME => {
-                restated_units = restated_units.saturating_add(earlier.qty)
+                restated_units = restated_units.saturating_add(earlier.qty);
             }
             MovementKind::Counted if at < time => return false,
             _ if earlier.goods_moved() != 0 && at <= time => return false,

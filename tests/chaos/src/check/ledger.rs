@@ -188,6 +188,10 @@ impl<'a> RequestIndex<'a> {
             let is_at_once = matches!(requested, Some(Ok(Op::Send { at_once: true, .. })));
             return length + usize::from(is_at_once && !rest.is_empty());
         }
+        // Goods that turn up take their shortfall back, and then arrive.
+        if first["kind"] == "SHORTFALL" && first["qty"].as_i64() < Some(0) && length == 1 {
+            return length + usize::from(!rest.is_empty());
+        }
         // Reacquiring an expired hold reserves and confirms it in one operation.
         if first["kind"] == "RESERVED" && effects.knows_hold(first) && !rest.is_empty() {
             length += action_length(rest);
@@ -226,7 +230,12 @@ impl<'a> RequestIndex<'a> {
         } else if let Some(hold) = first["holdId"].as_str().and_then(wire::number) {
             self.op_of_hold(hold, &movements, effects, shelf)?
         } else if let Some(transfer) = first["transferId"].as_str().and_then(wire::number) {
-            self.op_of_transfer(transfer, first, effects, shelf)?
+            self.op_of_transfer(
+                transfer,
+                if first["kind"] == "SHORTFALL" { last } else { first },
+                effects,
+                shelf,
+            )?
         } else {
             self.op_of_row(first, effects, shelf)?
         };

@@ -86,8 +86,13 @@ impl Shelf {
         }
         let (rest, to) = (known.in_transit(), known.to());
         let qty = part.unwrap_or(rest);
-        if qty > rest {
+        if qty > rest + known.seen.shortfall {
             return refused("over_receipt");
+        }
+        // Goods that turn up take their shortfall back.
+        if qty > rest {
+            self.transfers.entry(transfer).and_modify(|known| known.seen.shortfall -= qty - rest);
+            self.change(to, |_| {});
         }
         self.take_in(transfer, to, qty, TransferStatus::Received);
         fresh(self.show_transfer(transfer))

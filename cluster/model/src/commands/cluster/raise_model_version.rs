@@ -48,9 +48,6 @@ impl<'a> Handler<'a> for RaiseModelVersion {
         if new.incoming_needs_consent && !old.incoming_needs_consent {
             state.mark_older_preorders();
         }
-        if new.fixed_agreement_times && !old.fixed_agreement_times {
-            state.agreements.pin_times(&mut state.sums.keys, state.clock.utc().1);
-        }
         Ok(Success::applied(Outcome::ModelVersion(to)))
     }
 }

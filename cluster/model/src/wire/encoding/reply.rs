@@ -216,7 +216,8 @@ fn leave_frozen_form(reply: &mut Reply) {
     } else if let Err(Refusal::TransferConflict { transfer, received: marked @ BEFORE_SHIPMENT.., .. }) =
         reply.result
     {
-        let shipped_at = UtcMillis((marked - BEFORE_SHIPMENT).cast_signed());
+        // The shifts drop the marker and restore the sign.
+        let shipped_at = UtcMillis((marked << 1).cast_signed() >> 1);
         reply.result = Err(Refusal::BeforeShipment { transfer, shipped_at });
     } else if let Err(Refusal::VersionConflict { current_version: marked @ CLOSED_PERIOD.. }) = reply.result {
         reply.result = Err(PeriodRefusal::CostInClosedPeriod((marked - CLOSED_PERIOD).cast_signed()).into());

@@ -327,7 +327,7 @@ async fn preview_a_merge(desk: &Desk, admin: &Http) {
     desk.click(SUBMIT, "").await;
     desk.sees("[role=alert]", "Nothing is merged yet").await;
     desk.sees("[data-list=merge-preview] tbody", &["S1", "4", "7", "11", "7"].concat()).await;
-    desk.sees("[data-list=merge-preview]", "also in past months").await;
+    desk.sees("[data-list=merge-preview]", "today's revaluation").await;
     desk.inspect("merge-preview").await;
     desk.save("were merged").await;
     assert_eq!(row(admin, "S1", "CUP").await["onHand"], 11);

@@ -54,9 +54,10 @@ async fn describe_an_item(desk: &Desk, admin: &Http) {
     desk.fill("[name=attribute]", "milk").await;
     desk.fill("[name=attribute-value]", "sheep").await;
     desk.sees("label", "Cost of 1 kg").await;
-    desk.fill("[name=amount]", "12.05").await;
+    desk.fill("[name=amount]", "twelve").await;
     desk.fill("[name=currency]", "JPY").await;
     refuses(desk, "an amount such as 1250").await;
+    desk.fill("[name=amount]", "12.05").await;
     desk.fill("[name=currency]", "eur").await;
     desk.inspect("item-details").await;
     desk.save("was saved").await;

@@ -4,7 +4,8 @@ use std::fmt::Debug;
 
 use holdfast_model::codec::{self, BorrowDecode, Encode};
 use holdfast_model::{
-    Applied, Command, Entry, MovementDetail, Outcome, Record, Refusal, Reply, decode_replies, encode_replies,
+    Applied, CatalogRefusal, Command, Entry, MovementDetail, Outcome, PeriodRefusal, Record, Refusal, Reply,
+    decode_replies, encode_replies,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -77,7 +78,12 @@ fn replies_round_trip(replies: &[Reply]) -> Option<bool> {
 /// The reply as a released client reads it, which must not meet a refusal that it lacks.
 fn as_released(reply: &Reply) -> Option<Reply> {
     let is_new = |reply: &Reply| {
-        matches!(reply.result, Err(Refusal::LookAlikeStore { .. } | Refusal::BeforeShipment { .. }))
+        matches!(
+            reply.result,
+            Err(Refusal::LookAlikeStore { .. }
+                | Refusal::BeforeShipment { .. }
+                | Refusal::Catalog(CatalogRefusal::Period(PeriodRefusal::CostInClosedPeriod(0..))))
+        )
     };
     if !is_new(reply) {
         return Some(reply.clone());

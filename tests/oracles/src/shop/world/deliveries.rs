@@ -8,6 +8,8 @@ pub struct Delivery {
     pub shipment: Shipment,
     pub in_transit: u64,
     pub arrived: u64,
+    /// The units that were given up at the close, and can still turn up.
+    pub lost: u64,
     pub is_cancelled: bool,
     pub shares_reference: bool,
     /// The arrived units that each reporter has kept quiet about.
@@ -50,6 +52,7 @@ impl Shop {
                 shipment,
                 in_transit: qty,
                 arrived: 0,
+                lost: 0,
                 is_cancelled: false,
                 shares_reference,
                 untold: [0; 3],
@@ -67,6 +70,7 @@ impl Shop {
                 let qty = qty.unwrap_or(delivery.in_transit);
                 self.situations.note("shipment arrived", true);
                 self.situations.note("delivery with excess", qty > delivery.in_transit);
+                delivery.lost = delivery.lost.saturating_sub(qty);
                 delivery.in_transit = delivery.in_transit.saturating_sub(qty);
                 delivery.arrived += qty;
                 if from.is_some() {
@@ -86,6 +90,7 @@ impl Shop {
                 self.situations.note("delivery re-dated", true);
             }
             DeliveryAct::Close => {
+                delivery.lost += if self.is_at_version_10 { 0 } else { delivery.in_transit };
                 delivery.in_transit = 0;
                 shelf.has_setback = true;
                 self.situations.note("delivery short", true);

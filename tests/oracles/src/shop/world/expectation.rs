@@ -58,7 +58,8 @@ impl Shop {
                 let Some(delivery) = self.deliveries.get(&id) else { return Refuse("nothing was sent") };
                 let is_possible = match act {
                     DeliveryAct::Arrive { qty: Some(qty), allows_excess } => {
-                        !delivery.is_cancelled && (allows_excess || qty <= delivery.in_transit)
+                        !delivery.is_cancelled
+                            && (allows_excess || qty <= delivery.in_transit + delivery.lost)
                     }
                     DeliveryAct::Cancel => delivery.in_transit > 0 && delivery.arrived == 0,
                     _ => delivery.in_transit > 0,

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::{COUNT_LIST, DIRECTORY, PHONE_COPY, PHONE_REREADS, Request, STATUS};
+use holdfast_kit::devices::{COUNT_LIST, DIRECTORY, PHONE_COPY, PHONE_REREADS, Request, STATUS, TIME_ZONE};
 use tokio::time::{Instant, sleep};
 
 use super::{Store, Token, World};
@@ -46,6 +46,7 @@ impl Connection {
     pub async fn follow_copy(&self, what: &'static str, copy: Request, token: &Token) {
         if copy == PHONE_COPY {
             self.world.count("phone's list of stores", self.caller.get(&self.url(DIRECTORY)).await);
+            self.world.count("phone's time zone", self.caller.get(&self.url(TIME_ZONE)).await);
             self.world.count("phone's count list", self.caller.get(&self.url(COUNT_LIST)).await);
         }
         loop {

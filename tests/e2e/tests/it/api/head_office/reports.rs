@@ -123,7 +123,7 @@ async fn a_closed_period_keeps_its_costs_and_has_the_goods_in_transit_and_a_late
         ("stock-value?at=yesterday", "RFC 3339"),
         ("stock-value?at=2999-01-01", "future"),
         ("stock-value?at=2026-01-01&timeZone=Mars", "time zone"),
-        ("period?after=West", "after"),
+        ("period?limit=0", "limit"),
     ] {
         let refused = chain.node.get(&format!("/report/{query}")).await.expect(400).body;
         assert!(text(&refused["detail"]).contains(cause), "{refused}");

@@ -124,12 +124,11 @@ async fn warns_of_mistaken_dates_and_of_a_merge_of_costs(shell: &Shell) {
     shell
         .shows(&format!("transfer close {id} --reason lost --occurred-at {early}"), 1, &["was shipped at"])
         .await;
-    let warnings = [
-        "closing value of S1 is negative",
-        "in transit to S2 is negative",
-        "(in transit) EUR 0.00 0.00 -2.00",
-    ];
-    shell.shows(&format!("report period --to {}", &minutes_ago(24 * 60)[..10]), 0, &warnings).await;
+    let period = format!("report period --to {}", &minutes_ago(24 * 60)[..10]);
+    let text = shell.shows(&period, 0, &["S1 EUR 0.00 0.00 1.00 0.00 9.00 0.00 8.00"]).await;
+    assert!(!text.contains("negative") && !text.contains("in transit"), "{text}");
+    shell.json(&format!("sku sale S1/OIL 10 --occurred-at {early}")).await;
+    shell.shows(&period, 0, &["closing value of S1 is negative"]).await;
     shell
         .shows(
             "sku sale S1/OIL 1 --occurred-at 2999-01-01T00:00:00Z",
