@@ -134,7 +134,7 @@ impl PostingSource for StorePostings {
                     .map(|saved| saved.into_iter().filter(is_wanted).for_each(&mut visit))
             })?;
         }
-        self.unsaved.get(&block).into_iter().flatten().cloned().filter(is_wanted).for_each(visit);
+        self.unsaved.get(&block).into_iter().flatten().filter(|it| is_wanted(it)).cloned().for_each(visit);
         Ok(())
     }
 }

@@ -78,7 +78,7 @@ impl Books {
 
     /// The path of the report for these days. Without a last day, it ends today.
     fn period(&self, first: i64, last: Option<i64>) -> String {
-        let to = last.map(|last| format!("&to={}", self.day(last))).unwrap_or_default();
+        let to = last.map_or_default(|last| format!("&to={}", self.day(last)));
         format!("/report/period?from={}{to}", self.day(first))
     }
 
