@@ -363,12 +363,14 @@ impl Effects {
             };
             let versions = self.rows.entry((group.shelf, item)).or_default();
             let row = shelf.row(item).expect("the model applied the operation");
-            // A reacquired hold has a second movement on the same row, and the model's row already includes it.
+            // A reacquired hold and found goods have a second movement on the same row, and the model's row already includes it.
             let later =
                 group.movements[index + 1..].iter().filter(|other| wire::item_of(other) == Some(item));
             let later: Vec<u64> = later.filter_map(|other| other["qty"].as_u64()).collect();
+            let units = later.iter().sum::<u64>();
+            let (arrived, confirmed) = if movement["kind"] == "SHORTFALL" { (units, 0) } else { (0, units) };
             let matches_model = (available, reserved)
-                == (Some(row.available), Some(row.reserved + later.iter().sum::<u64>()))
+                == (Some(row.available - arrived.cast_signed()), Some(row.reserved + confirmed))
                 && movement["version"].as_u64() == Some(row.version - later.len() as u64)
                 && movement["prevSeq"].as_u64() == Some(versions.last().map_or(0, |last| last.seq))
                 && movement["version"].as_u64() == Some(versions.len() as u64 + 1);
