@@ -8,7 +8,7 @@ pub struct Delivery {
     pub shipment: Shipment,
     pub in_transit: u64,
     pub arrived: u64,
-    /// The units that were given up at the close, and can still turn up.
+    /// The units from another store that were given up at the close, and can still turn up.
     pub lost: u64,
     pub is_cancelled: bool,
     pub shares_reference: bool,
@@ -90,7 +90,8 @@ impl Shop {
                 self.situations.note("delivery re-dated", true);
             }
             DeliveryAct::Close => {
-                delivery.lost += if self.is_at_version_10 { 0 } else { delivery.in_transit };
+                delivery.lost +=
+                    if self.is_at_version_10 || from.is_none() { 0 } else { delivery.in_transit };
                 delivery.in_transit = 0;
                 shelf.has_setback = true;
                 self.situations.note("delivery short", true);
