@@ -78,7 +78,7 @@ open_responses! {
         /// When its close began.
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::utc"))]
         closed_at: String,
-        /// Who closed it.
+        /// The actor that closed it.
         closed_by?: Option<Actor>,
         /// The time of the ledger's oldest record, in RFC 3339, if the period's earlier ones were trimmed before its close.
         ledger_starts_at?: Option<String>,

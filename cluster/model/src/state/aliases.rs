@@ -5,9 +5,21 @@ use std::iter::successors;
 
 use crate::tables::RowSlot;
 use crate::tables::recent::typed::MergedRow;
-use crate::{CountTime, Inventory, ItemId, MergeBalances, StoreId};
+use crate::{CountTime, Inventory, ItemId, MergeBalances, StoreId, TaggedItem};
 
 impl Inventory {
+    /// The tagged fields of `item` itself, even if it is deleted or has been merged into another.
+    #[must_use]
+    pub fn own_tags(&self, item: &ItemId) -> &TaggedItem {
+        self.catalog.kept_tags(item)
+    }
+
+    /// The item whose costs value the movements of `item`: itself if it has any, and otherwise the one that it was merged into.
+    #[must_use]
+    pub fn cost_owner<'a>(&'a self, item: &'a ItemId) -> &'a ItemId {
+        self.follow_aliases(item, |alias| self.catalog.kept_tags(alias).has_costs())
+    }
+
     /// The id under which `store` stocks `item`: `item` itself while it has a row there, otherwise the item it was merged into.
     #[must_use]
     pub fn stocked_as(&self, store: &StoreId, item: &ItemId) -> ItemId {

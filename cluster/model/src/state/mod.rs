@@ -18,7 +18,6 @@ pub mod lookup;
 mod memory;
 mod off_sale;
 pub mod orders;
-mod periods;
 mod prefetch;
 mod read;
 mod renaming;

@@ -1,13 +1,27 @@
-//! Reads the stores' records, and what the cluster knows from their heartbeats.
+//! Reads the stores' records, their heartbeats and their totals in closed periods.
 
 use std::ops::Bound;
+use std::sync::LazyLock;
 
 use crate::{
-    Inventory, ItemId, Liveness, Reference, Refusal, RowKey, StoreId, StoreRecord, StoreView, TillState,
-    TradingState, WriteBackMode,
+    Books, Inventory, ItemId, Liveness, Reference, Refusal, RowKey, StoreId, StoreRecord, StoreTotals,
+    StoreView, TillState, TradingState, WriteBackMode,
 };
 
 impl Inventory {
+    /// The chain's time zone and periods.
+    #[must_use]
+    pub fn books(&self) -> &Books {
+        static NONE: LazyLock<Books> = LazyLock::new(Books::default);
+        self.recent.books().get(()).unwrap_or(&NONE)
+    }
+
+    /// A store's totals in the period at `position`. They are final only once that is closed.
+    #[must_use]
+    pub fn period_totals(&self, position: usize, store: &StoreId) -> Option<&StoreTotals> {
+        self.recent.period_totals().get((position.try_into().ok()?, store))
+    }
+
     /// A store's id and liveness. The liveness is `None` if the store sends no heartbeats or is unknown.
     #[must_use]
     pub fn store(&self, store: &StoreId) -> StoreView {

@@ -173,7 +173,7 @@ pub struct TransferLine {
     pub lot: Option<u64>,
     /// When the goods are expected.
     pub expected_at: Option<UtcMillis>,
-    /// What the supplier charges for a delivery.
+    /// The invoice cost of a delivery.
     pub cost: Option<Cost>,
 }
 

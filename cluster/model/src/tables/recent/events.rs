@@ -27,7 +27,7 @@ pub struct Report {
     pub particulars: Particulars,
 }
 
-/// What only one kind of report has. Release 0.6 stored a boolean here, whose two encodings are those of the first two variants.
+/// The fields that are specific to one kind of report. Release 0.6 stored a boolean here, whose two encodings are those of the first two variants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Particulars {
     None,

@@ -11,7 +11,7 @@ use crate::{
 pub const MAX_PERIOD_PART: usize = 256;
 
 tagged! {
-    /// What the cluster knows of the chain's books.
+    /// The chain's time zone and accounting periods.
     pub struct Books {
         /// The IANA name of the time zone in which the chain's days begin and end.
         1 => pub time_zone: Option<Reference>,
@@ -35,7 +35,7 @@ tagged! {
         4 => pub seq: Seq,
         /// When the close began.
         5 => pub closed_at: UtcMillis,
-        /// Who began it.
+        /// The actor that began the close.
         6 => pub closed_by: Option<Actor>,
         /// The time of the ledger's oldest record, if the period's earlier ones were trimmed before its close.
         7 => pub trimmed_until: Option<UtcMillis>,

@@ -1,4 +1,4 @@
-//! What happens today leaves a past day with the right value.
+//! A past day keeps its value through late counts, merges, new units and changes of cost.
 
 use holdfast_kit::scenario::requests::{assert_fields, create, row};
 use holdfast_kit::scenario::store::until;
