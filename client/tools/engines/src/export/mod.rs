@@ -21,7 +21,7 @@ use holdfast_files::cell_text::quote_padded;
 use holdfast_files::columns::{BASELINE, entry_baseline, row_baseline, store_baseline};
 use holdfast_files::money;
 use holdfast_sdk::api::{CatalogItem, HoldLine, Row};
-use holdfast_sdk::model::{ItemId, StoreId, TransferId, Unit, to_decimal};
+use holdfast_sdk::model::{Cost, ItemId, StoreId, TransferId, Unit, to_decimal};
 use holdfast_sdk::{CatalogQuery, Client, Error, TransferQuery};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -224,6 +224,8 @@ const TRANSFER: &[Column] = &[
     ("kind", Text),
     ("supplier", Text),
     ("expectedAt", Time),
+    ("cost", Decimal),
+    ("currency", Text),
 ];
 
 /// The data to export.
@@ -418,7 +420,7 @@ impl ExportOptions {
                 for transfer in
                     requests.iter().filter(|it| !has_left.contains(&it.transfer_id)).chain(&shipped)
                 {
-                    lines.put(transfer)?;
+                    lines.put(&with_cost(json!(transfer), transfer.cost.clone().map(Into::into)))?;
                 }
             }
             What::Holds => {
@@ -459,16 +461,21 @@ async fn request_holds(client: &Client, store: Option<StoreId>) -> Result<HashMa
         .collect())
 }
 
+/// Writes a cost into `line` as a decimal beside its currency, which is how an import reads it.
+fn with_cost(mut line: Value, cost: Option<Cost>) -> Value {
+    if let Some(cost) = cost {
+        line["cost"] = json!(money::cost_decimal(cost));
+        line["currency"] = json!(cost.currency());
+    }
+    line
+}
+
 /// Flattens the members of an entry that people edit in a spreadsheet.
 fn catalog_line(entry: &CatalogItem) -> Value {
-    let mut line = json!(entry);
+    let mut line = with_cost(json!(entry), entry.exact());
     if let Some(unit) = &entry.unit {
         line["unit"] = json!(unit.name());
         line["decimals"] = json!(unit.decimals());
-    }
-    if let Some(cost) = entry.exact() {
-        line["cost"] = json!(money::cost_decimal(cost));
-        line["currency"] = json!(cost.currency());
     }
     if let Some(stop) = &entry.stop_sale {
         line["stopSale"] = json!(stop.reason);

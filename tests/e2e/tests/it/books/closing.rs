@@ -162,6 +162,11 @@ async fn purchases_are_at_the_cost_in_the_suppliers_order() {
         std::fs::write(books.dir.path().join("order.csv"), file).unwrap();
         books.run("transfer import order.csv --as deliveries --to East --supplier Almazara").await;
     }
+    // The orders keep their costs when they move to another cluster.
+    let (exported, books) = (books.run("export transfers").await, Books::start(1).await);
+    books.stock("oil", pesos(1000), 1).await;
+    std::fs::write(books.dir.path().join("open.csv"), exported).unwrap();
+    books.run("transfer import open.csv --as deliveries").await;
     let orders = books.get("/transfers?storeId=East").await;
     for order in orders["transfers"].as_array().unwrap() {
         books.run(&format!("transfer receive {} 10", order["transferId"].as_str().unwrap())).await;

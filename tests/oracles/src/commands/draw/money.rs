@@ -131,6 +131,13 @@ impl Draw<'_> {
             let capture =
                 OrderAction::Pay { payment, outcome: PaymentOutcome::Succeeded, amount, reacquire: true };
             commands.extend([cancellation, capture].map(|action| Command::Order { order, action }));
+        } else if self.state.model_version() > VERSION_10 && self.chance(8) {
+            // One unit leaves before the payment is revoked, so the rest is withheld.
+            let fulfil = |id, lines| OrderAction::Fulfil { fulfillment: parsed(id), lines };
+            let (payment, outcome) = (parsed("p0"), PaymentOutcome::Revoked);
+            let revocation = OrderAction::Pay { payment, outcome, amount: None, reacquire: true };
+            let actions = [fulfil("f0", Some(vec![unit])), revocation, fulfil("f1", None)];
+            commands.extend(actions.map(|action| Command::Order { order, action }));
         }
         let length = self.rng.u8(2..if self.habits.follows_money { 40 } else { 12 });
         (commands, (0..length).map(|_| self.one_of(AFTER_PAYMENT)).collect())

@@ -49,7 +49,7 @@ impl Draw<'_> {
                 let amounts = vec![(self.amount().currency(), vec![self.rng.i64(..)])];
                 PeriodStep::Totals(
                     self.rng.u8(..),
-                    vec![(self.store(), StoreTotals { items_without_cost: 1, amounts })],
+                    vec![(self.store(), StoreTotals { items_without_cost: self.number(3), amounts })],
                 )
             }
             _ => PeriodStep::Seal { parts: self.rng.u32(..3), first_movement_at: self.maybe(2, Self::past) },

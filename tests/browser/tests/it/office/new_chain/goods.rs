@@ -59,8 +59,11 @@ async fn amend_and_print_it(chain: &Chain) {
     enter(desk, "Cantidad de", 501, "12").await;
     desk.click("tr:last-child [data-action=remove-line]", "").await;
     paste(desk, "K-0505;6").await;
+    enter(desk, "Costo de factura:", 501, "1,25").await;
     desk.inspect("chain-amend-delivery").await;
     desk.save("Se guardaron los cambios").await;
+    let amended = chain.cluster.get("/transfers?toStoreId=BCN&itemId=K-0501").await;
+    assert_eq!(amended["transfers"][0]["cost"], json!({"amountMinor": 125, "currency": "EUR"}));
     for (item, incoming) in [(501, 12), (504, 0), (505, 6)] {
         assert_eq!(row(chain, "BCN", item).await["incoming"], incoming);
     }
@@ -82,6 +85,7 @@ async fn receive_it_while_a_phone_does(chain: &Chain) {
     enter(desk, "Dañado:", 501, "2").await;
     enter(desk, "Llega ahora:", 502, "7").await;
     enter(desk, "Llega ahora:", 505, "8").await;
+    enter(desk, "Costo de factura:", 505, "2,50").await;
     desk.click("[name=excess]", "").await;
     desk.inspect("chain-receive-delivery").await;
 
@@ -101,6 +105,11 @@ async fn receive_it_while_a_phone_does(chain: &Chain) {
     enter(desk, "Llega ahora:", 502, "0").await;
     desk.click("[name=excess]", "").await;
     desk.save("Se recibieron 2 líneas").await;
+    for (item, cents) in [(501, 125), (505, 250)] {
+        let history = chain.cluster.get(&format!("/inventory/BCN/items/K-0{item}/movements")).await;
+        let receipt = history["movements"].as_array().unwrap().iter().find(|it| it["kind"] == "RECEIVED");
+        assert_eq!(receipt.unwrap()["cost"]["amountMinor"], cents);
+    }
     for (item, arrived, blocked) in [(501, 12, 2), (502, 7, 0), (503, 10, 0), (505, 8, 0)] {
         let row = row(chain, "BCN", item).await;
         assert_eq!(
