@@ -105,10 +105,12 @@ async fn reports(config: &RunConfig, items: u32) -> Result<Vec<Series>> {
     for _ in 0..config.rounds {
         merge(&mut all, vec![report(&holdfast, RECENT, 1).await?, report(&holdfast, OLD, months).await?]);
     }
-    close(&mut holdfast, months, false).await?;
+    close(&mut holdfast, months, None).await?;
+    let mut closed = Vec::new();
     for _ in 0..config.rounds {
-        merge(&mut all, vec![report(&holdfast, CLOSED, months).await?]);
+        merge(&mut closed, vec![report(&holdfast, CLOSED, months).await?]);
     }
+    all.extend(closed);
     let bytes = bytes_under(&holdfast.node_dir(holdfast.leader).join("books"))?;
     all.push(single_value("the books, a movement", "bytes", bytes as f64 / f64::from(items * months * days)));
     Ok(all)
@@ -132,19 +134,22 @@ async fn report(holdfast: &Holdfast, name: &str, months_ago: u32) -> Result<Seri
     Ok(series)
 }
 
-/// Closes a month, and returns the most memory that the leader had meanwhile. With `kills`, the leader dies part of the way.
-async fn close(holdfast: &mut Holdfast, months_ago: u32, kills: bool) -> Result<u64> {
+/// Closes a month, and returns the most memory that the leader had meanwhile. The leader dies at `kill_percent` of the way.
+async fn close(holdfast: &mut Holdfast, months_ago: u32, kill_percent: Option<u8>) -> Result<u64> {
     let (client, mut peak, mut killed) = (holdfast.client()?, 0, None);
     let mut list =
         client.close_period(&PeriodClose::new(month(months_ago).1.to_string())).await.during("a close")?;
     while let Some(period) = list.periods.last().filter(|last| last.status != PeriodStatus::Closed) {
-        if kills && killed.is_none() && period.progress_percent > 0 {
+        if killed.is_none() && kill_percent.is_some_and(|percent| period.progress_percent >= percent) {
             killed = Some(holdfast.kill_leader()?);
             holdfast.find_leader().await?;
         }
         peak = peak.max(resident_bytes(holdfast.pid(holdfast.leader).during("the leader")?));
         sleep(Duration::from_millis(50)).await;
         list = client.periods().await.during("the periods")?;
+    }
+    if killed.is_none() && kill_percent.is_some() {
+        return fail("the close ended before its leader was killed");
     }
     killed.map_or(Ok(()), |node| holdfast.restart_node(node)).map(|()| peak)
 }
@@ -174,12 +179,13 @@ async fn closes(config: &RunConfig, number: u8, stores: u32, items: u32) -> Resu
         let closing = async {
             sleep(Duration::from_secs(5)).await;
             let (began, before) = (Instant::now(), holdfast.pid(holdfast.leader).map_or(0, resident_bytes));
-            let peak = close(&mut holdfast, 1, kills).await;
+            // A small chain's close ends before it reports any progress.
+            let peak = close(&mut holdfast, 1, kills.then_some(u8::from(!config.is_quick))).await;
             let _ = stop.send(());
-            peak.map(|peak| (began, began.elapsed(), peak.saturating_sub(before)))
+            peak.map(|peak| (began, began.elapsed(), before, peak))
         };
         let (checkouts, closed) = tokio::join!(checkouts, closing);
-        let (checkouts, (began, took, grown)) = (checkouts?, closed?);
+        let (checkouts, (began, took, before, peak)) = (checkouts?, closed?);
 
         let report =
             client.period_report(None, None, Some(&through.to_string()), None).await.during("a report")?;
@@ -202,12 +208,14 @@ async fn closes(config: &RunConfig, number: u8, stores: u32, items: u32) -> Resu
             })
         };
         let took = single_value(&format!("a close, {stores} stores"), "s", took.as_secs_f64());
-        let grown = single_value(
-            &format!("the leader's added memory, {stores} stores"),
-            "MiB",
-            (grown >> 10) as f64 / 1024.0,
-        );
-        merge(&mut all, vec![took, grown, p99("before", false)?, p99("during", true)?]);
+        let [before, peak] = [("before", before), ("during", peak)].map(|(time, bytes)| {
+            single_value(
+                &format!("the leader's memory {time} a close, {stores} stores"),
+                "MiB",
+                (bytes >> 20) as f64,
+            )
+        });
+        merge(&mut all, vec![took, before, peak, p99("before", false)?, p99("during", true)?]);
         client.reopen_period(&through.to_string()).await.during("a reopening")?;
         while !client.periods().await.during("the periods")?.periods.is_empty() {
             sleep(Duration::from_millis(50)).await;
