@@ -50,12 +50,13 @@ fn month(months_ago: u32) -> (NaiveDate, NaiveDate) {
     (first, first + Months::new(1) - TimeDelta::days(1))
 }
 
-/// Starts a chain in which each row has `days` movements in each of the last `months`: an invoiced receipt, and then sales.
+/// Starts a chain in which each row has `opening` units, and `days` movements in each of the last `months`: an invoiced receipt, and then sales.
 async fn chain(
     config: &RunConfig,
     number: u8,
     (stores, items): (u32, u32),
     (months, days): (u32, u32),
+    opening: u32,
 ) -> Result<Holdfast> {
     let holdfast = Holdfast::start(config, number, 1).await?;
     let cost = |amount: u32| json!({"amountMinor": amount, "currency": "EUR"});
@@ -78,7 +79,7 @@ async fn chain(
             })
         });
     let client = holdfast.client()?;
-    apply(&client, entries.chain(on_rows(json!({"op": "createSku", "available": 1000}))).chain(trade))
+    apply(&client, entries.chain(on_rows(json!({"op": "createSku", "available": opening}))).chain(trade))
         .await?;
     client.set_time_zone("Europe/Madrid").await.during("the time zone")?;
     settle(&holdfast).await?;
@@ -100,7 +101,10 @@ async fn settle(holdfast: &Holdfast) -> Result<()> {
 
 async fn reports(config: &RunConfig, items: u32) -> Result<Vec<Series>> {
     let (months, days) = (13, 25);
-    let mut holdfast = chain(config, 0, (1, items), (months, days)).await?;
+    // Opening stock that is entered after its movements would make last month's report read every earlier month too.
+    let mut holdfast = chain(config, 0, (1, items), (months, days), 0).await?;
+    // A node condenses about one block of this size in each half second, which is too little work for `settle` to notice.
+    sleep(Duration::from_secs((2 + items / 300).into())).await;
     let mut all = Vec::new();
     for _ in 0..config.rounds {
         merge(&mut all, vec![report(&holdfast, RECENT, 1).await?, report(&holdfast, OLD, months).await?]);
@@ -155,7 +159,7 @@ async fn close(holdfast: &mut Holdfast, months_ago: u32, kill_percent: Option<u8
 }
 
 async fn closes(config: &RunConfig, number: u8, stores: u32, items: u32) -> Result<Vec<Series>> {
-    let mut holdfast = chain(config, number, (stores, items), (1, 3)).await?;
+    let mut holdfast = chain(config, number, (stores, items), (1, 3), 1000).await?;
     let (client, (_, through), mut all) = (holdfast.client()?, month(1), Vec::new());
     for round in 0..=config.rounds {
         let kills = round == config.rounds;
