@@ -2070,7 +2070,7 @@ export interface components {
     Period: {
       /** When its close began. */
       closedAt: string;
-      /** Who closed it. */
+      /** The actor that closed it. */
       closedBy?: Actor | null;
       /** The first day. Absent for the first period, which has no start. */
       from?: string | null;

@@ -15,6 +15,7 @@ use std::time::Instant;
 use holdfast_api::time::rfc3339;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{Record, Seq, StoreId, UtcMillis};
+use holdfast_replica::SLICE_RECORDS;
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_report::books::{
     Averages, Block, Condensed, PeriodQuery, Poster, Posting, PostingSource, RowPeriod, StoreFlow,
@@ -83,8 +84,9 @@ impl NodeBooks {
                 open.post(ledger, &read[read.partition_point(|record| record.seq() < next)..])?;
                 read
             };
-            let is_idle = open.position.through >= *ledger.seqs().end();
-            let has_condensed = is_idle && open.condense_next(ledger.now())?;
+            // A busy ledger has grown again by now, so only a short slice shows that the books have caught up.
+            let has_caught_up = (records.len() as u64) < SLICE_RECORDS;
+            let has_condensed = has_caught_up && open.condense_next(ledger.now())?;
             let (saved_through, saved_at) = open.saved;
             let unsaved = open.position.through.0 - saved_through.0;
             let is_due = unsaved >= SAVE_RECORDS

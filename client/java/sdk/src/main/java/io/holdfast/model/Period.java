@@ -18,7 +18,7 @@ public final class Period extends JsonModel {
   /** When its close began. */
   public Instant closedAt() { return read("closedAt", node -> Instant.parse(node.asString())); }
 
-  /** Who closed it. May be null. */
+  /** The actor that closed it. May be null. */
   public String closedBy() { return read("closedBy", node -> node.asString("")); }
 
   /** The first day. Absent for the first period, which has no start. May be null. */
