@@ -163,7 +163,9 @@ async fn purchases_are_at_the_cost_in_the_suppliers_order() {
         books.run("transfer import order.csv --as deliveries --to East --supplier Almazara").await;
     }
     // The orders keep their costs when they move to another cluster.
-    let (exported, books) = (books.run("export transfers").await, Books::start(1).await);
+    books.run("export transfers --to open.csv").await;
+    let (exported, books) =
+        (std::fs::read(books.dir.path().join("open.csv")).unwrap(), Books::start(1).await);
     books.stock("oil", pesos(1000), 1).await;
     std::fs::write(books.dir.path().join("open.csv"), exported).unwrap();
     books.run("transfer import open.csv --as deliveries").await;
