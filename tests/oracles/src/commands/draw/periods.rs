@@ -4,11 +4,17 @@ use holdfast_model::{
     Action, Command, Cost, PeriodAction, PeriodBounds, PeriodStage, PeriodStep, StoreTotals,
 };
 
-use super::{Draw, parsed};
+use super::{Draw, Kind, parsed};
 
 impl Draw<'_> {
     pub fn set_time_zone(&mut self) -> Command {
         Action::SetTimeZone(parsed(self.one_of(&["Europe/Madrid", "Europe/Madrid", "UTC"]))).into()
+    }
+
+    /// A close needs several steps in a row, which single draws seldom reach. Costs change and items are merged meanwhile.
+    pub(super) fn closing_story(&mut self) -> (Vec<Command>, Vec<Kind>) {
+        let kinds = [[Kind::Period; 6].as_slice(), &[Kind::PutCatalogItem, Kind::Merge]].concat();
+        (vec![self.set_time_zone()], (0..self.rng.u8(4..24)).map(|_| self.one_of(&kinds)).collect())
     }
 
     /// Mostly the action that the last period waits for.

@@ -4,7 +4,7 @@
 use holdfast_model::{
     Action, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
     LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, Owed, PaymentOutcome, ReceiptKind,
-    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, notice_id,
+    Reference, Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, VERSION_10, notice_id,
 };
 
 use super::values::quantity;
@@ -27,6 +27,8 @@ impl Draw<'_> {
     pub fn story_and_sequel(&mut self) -> (Vec<Command>, Vec<Kind>) {
         if self.habits.follows_money || self.chance(10) {
             self.payment_story()
+        } else if self.state.model_version() > VERSION_10 && self.chance(30) {
+            self.closing_story()
         } else {
             (self.story(), Vec::new())
         }
