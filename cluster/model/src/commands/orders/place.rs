@@ -115,7 +115,11 @@ impl PlaceOrder<'_> {
         }
         match subject {
             Subject::Order(ix) => Some(ix),
-            _ => state.orders.find(state.holds.get(state.holds.find(cart)?).order?),
+            // A hold that its order has replaced is archived without that order, so the result would depend on what is in memory.
+            _ => {
+                let ix = state.orders.find(state.holds.get(state.holds.find(cart)?).order?)?;
+                (state.orders.get(ix).hold == cart).then_some(ix)
+            }
         }
     }
 }
