@@ -47,7 +47,7 @@ impl<'a> Handler<'a> for MarkRefundFailed<'a> {
         let Self { ref owed, key, .. } = *self;
         let ix = cx.order(self.order)?;
         let order = state.orders.get(ix);
-        sent_refund_payment(order, owed)?;
+        let payment = sent_refund_payment(order, owed)?.id.clone();
         if let Some(attempt) = order.failed_attempt(owed, key)? {
             // The failure is that of an earlier attempt. The refund already has a new key, so only record the outcome.
             state.change_order(ix, |order| order.keep_attempt(RefundAttempt { has_ended: true, ..attempt }));
@@ -55,6 +55,8 @@ impl<'a> Handler<'a> for MarkRefundFailed<'a> {
             return Err(Refusal::OrderHistoryFull);
         } else {
             state.reissue_refund(step, cx.by, ix, owed);
+            // While this refund counted as paid, the provider may have paid its money out for another.
+            state.fit_refunds(step, cx.by, ix, &payment);
         }
         Ok(Success::applied(ix))
     }
