@@ -21,6 +21,7 @@ import { monthScreen } from "../screens/insight/month-screen.js";
 import { planScreen } from "../screens/insight/plan-screen.js";
 import { reportScreen } from "../screens/insight/report-screen.js";
 import { stockValueScreen } from "../screens/insight/stock-value-screen.js";
+import { lotScreen } from "../screens/lots/lot-screen.js";
 import { ORDER_ROUTES } from "../screens/orders/order-routes.js";
 import { searchScreen } from "../screens/search-screen.js";
 import { SETTINGS_ROUTES } from "../screens/settings/settings-routes.js";
@@ -35,6 +36,7 @@ export const ROUTES = [
   ["/items", itemsScreen],
   ["/items/*", itemScreen],
   ["/items/*/orders", itemOrdersScreen],
+  ["/items/*/lots/*", lotScreen],
   ["/stores", storesScreen],
   ["/stores/*", storeScreen],
   ["/stores/*/items/*", balanceScreen],

@@ -9,6 +9,7 @@ import { text as catalog } from "../messages/messages-office-catalog.js";
 import { text as goods } from "../messages/messages-office-goods.js";
 import { itemFigures, text as insight } from "../messages/messages-office-insight.js";
 import { text as lists } from "../messages/messages-office-lists.js";
+import { text as lots } from "../messages/messages-office-lots.js";
 import { orderEvents, orderStatuses, text as orders } from "../messages/messages-office-orders.js";
 import { text } from "../messages/messages-office.js";
 
@@ -92,6 +93,8 @@ export const movementColumns = () => [
   plain(text.document(), "documentReference", "reference", "orderId", "transferId", "runId", "holdId"),
   time(text.booked(), "at"),
   plain(text.sequence(), "seq"),
+  plain(lots.lot(), "lot"),
+  plain(lots.expiry(), "expiresOn"),
 ];
 
 export function orderColumns() {

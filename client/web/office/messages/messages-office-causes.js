@@ -191,6 +191,8 @@ export const causes = messages({
     es: "Vendido aunque su venta está detenida",
     pt: "Vendido embora a venda esteja suspensa",
   },
+  stopped_lot_sold: { en: "A recalled lot was sold", es: "Se vendió un lote retirado", pt: "Um lote em recall foi vendido" },
+  expired_lot_sold: { en: "An expired lot was sold", es: "Se vendió un lote vencido", pt: "Um lote vencido foi vendido" },
   unknown_store: { en: "Unknown store", es: "Tienda desconocida", pt: "Loja desconhecida" },
   store_corrected: { en: "A store's id was corrected", es: "Se corrigió el ID de una tienda", pt: "O ID de uma loja foi corrigido" },
   request_cancelled: {
@@ -466,6 +468,16 @@ export const remedies = messages({
     en: "The sale is booked. Have the store take the item off its shelves, and reach the buyer if you can.",
     es: "La venta quedó registrada. Pida a la tienda que retire el artículo de los estantes y, si puede, contacte al comprador.",
     pt: "A venda foi registrada. Peça à loja que retire o item das prateleiras e, se puder, avise o comprador.",
+  },
+  stopped_lot_sold: {
+    en: "The sale is booked. Have the store take the lot off its shelves, and reach the buyer if you can.",
+    es: "La venta quedó registrada. Pida a la tienda que retire el lote de los estantes y, si puede, contacte al comprador.",
+    pt: "A venda foi registrada. Peça à loja que retire o lote das prateleiras e, se puder, avise o comprador.",
+  },
+  expired_lot_sold: {
+    en: "The sale is booked. Have the store check the item's dates, and write off what has expired.",
+    es: "La venta quedó registrada. Pida a la tienda que revise las fechas del artículo y dé de baja lo vencido.",
+    pt: "A venda foi registrada. Peça à loja que confira as validades do item e dê baixa no que venceu.",
   },
   unknown_store: {
     en: "If the store is real, add it under Stores and book the events again. If its id is misspelt, correct it at the sender, and book that sender’s events in the right store.",

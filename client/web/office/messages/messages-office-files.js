@@ -114,7 +114,6 @@ export const text = messages({
     es: "Los pesos son números enteros, como gramos",
     pt: "Os pesos são números inteiros, como gramas",
   },
-  blockExpired: { en: "Block expired lots", es: "Bloquear los lotes vencidos", pt: "Bloquear os lotes vencidos" },
   dashIsZero: { en: "A dash means 0", es: "Un guion significa 0", pt: "Um traço significa 0" },
   rawIds: { en: "Take ids exactly as written", es: "Tomar los ID tal como están escritos", pt: "Ler os IDs exatamente como estão" },
   blocksChanged: {

@@ -14,6 +14,9 @@ export const RECEIPT_NOTICES = new Set([
   "receipt_removed_by_import",
 ]);
 
+/** Their bodies have a `lot` and an `expiresOn`. */
+export const LOT_NOTICES = new Set(["stopped_lot_sold", "expired_lot_sold"]);
+
 /** These notices come first in their list. */
 export const MONEY_NOTICES = new Set([
   "refunded_and_charged_back",

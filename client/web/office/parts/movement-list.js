@@ -10,10 +10,12 @@ import { url } from "../../shared/navigation.js";
 import { HELD, WEIGHED, reasonText } from "../../shared/store-reasons.js";
 import { amount } from "../data/catalog.js";
 import { at } from "../data/client.js";
+import { text as lots } from "../messages/messages-office-lots.js";
 import { orderEvents, orderStatuses } from "../messages/messages-office-orders.js";
 import { text } from "../messages/messages-office.js";
 import { authorLinks, loadAuthors } from "./authors.js";
 import { link, loadReferences, orderLink, referenceOf } from "./links.js";
+import { lotLink, lotText } from "./lot-columns.js";
 import { money } from "./money.js";
 import { itemColumns, quantityColumn, storeColumn, timeColumn } from "./table.js";
 
@@ -64,8 +66,24 @@ function what(record) {
     { class: "o-item" },
     quantity ? `${labelOf(record)}: ${quantity}` : labelOf(record),
     why(record) && h("small", {}, userText(why(record))),
+    isMovement(record) && lotLines(record),
   );
 }
+
+/** @param {Movement} movement A lot has its quantity where that is not the movement's. */
+const lotLines = ({ itemId, qty, lots: named = [] }) =>
+  named.map((lot) =>
+    h(
+      "small",
+      {},
+      lot.lot ? lotLink(itemId, lot.lot, lotText(lot)) : lotText(lot),
+      (named.length > 1 || lot.qty !== Math.abs(qty)) && `: ${amount(lot.qty, itemId)}`,
+    ),
+  );
+
+/** @type {(title: string, name: "lot" | "expiresOn") => import("./table.js").Column<LedgerRecord>} */
+const lotValues = (title, name) =>
+  ofMovements({ title, isHidden: true, value: (movement) => movement.lots?.map((lot) => lot[name]).join(" ") });
 
 /** @param {LedgerRecord} record */
 function why(record) {
@@ -145,6 +163,8 @@ export function movementList({ hasStore = true, hasItem = true } = {}) {
       },
       { ...timeColumn(text.booked(), (record) => record.at), isHidden: true },
       { title: text.sequence(), value: ({ seq }) => seq, isHidden: true },
+      lotValues(lots.lot(), "lot"),
+      lotValues(lots.expiry(), "expiresOn"),
     ],
   };
 }

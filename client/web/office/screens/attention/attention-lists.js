@@ -1,13 +1,16 @@
 // @ts-check
 // The lists of what needs attention. The first screen counts them, and the attention screen shows them.
 
+import { SOON_DAYS, WATCHED_RECALLS, likelyToExpire, uncheckedRecalls } from "../../data/lot-sources.js";
 import { listOf } from "../../data/sources.js";
 import { differingOrPaused } from "../../data/tills.js";
 import { may, requiredStore } from "../../data/viewer.js";
 import { text } from "../../messages/messages-office-attention.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text as orders } from "../../messages/messages-office-order-history.js";
 import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
+import { lotList } from "../../parts/lot-columns.js";
 import { itemColumns, storeColumn, timeColumn } from "../../parts/table.js";
 import { tillColumns } from "../../parts/till-status.js";
 import { balanceColumns, linkBadge } from "../catalog/store-screens.js";
@@ -22,8 +25,9 @@ import { groupReader, letterGroupList } from "./letter-screen.js";
 
 /**
  * `count` says how many things some records stand for, if not one each. A tile whose records all fail `isUrgent` is not highlighted.
+ * `href` is a fuller page, to which its tile leads.
  * @typedef {import("../../lists/list-card.js").List<any> & { source: import("../../data/sources.js").Source<any>, summary: string,
- *   hasStoreFilter?: boolean, count?: (records: any[]) => number, isUrgent?: (record: any) => boolean }} AttentionList
+ *   hasStoreFilter?: boolean, href?: string, count?: (records: any[]) => number, isUrgent?: (record: any) => boolean }} AttentionList
  */
 
 const UNCOLLECTED_AFTER_DAYS = 3;
@@ -59,6 +63,15 @@ export function attentionLists(query) {
         storeColumn((/** @type {Row} */ row) => row.storeId),
         ...balanceColumns(),
       ],
+    },
+    {
+      ...lotList(),
+      name: "recalls",
+      title: lots.recallsToCheck(),
+      summary: lots.recallsSummary(),
+      about: lots.recallsAbout({ count: WATCHED_RECALLS }),
+      source: uncheckedRecalls(storeId),
+      hasStoreFilter: true,
     },
     {
       ...orderList(),
@@ -165,6 +178,17 @@ export function attentionLists(query) {
       about: text.uncollectedAbout(),
       source: listOf("/orders", "orders", { status: "READY", readyBefore, storeId }),
       hasStoreFilter: true,
+    },
+    {
+      ...lotList(),
+      name: "expiring",
+      title: lots.expiring(),
+      summary: lots.expiringSummary({ count: SOON_DAYS }),
+      about: lots.figuresExplained(),
+      source: likelyToExpire(storeId),
+      hasStoreFilter: true,
+      href: "/items?view=expiring",
+      isUrgent: ({ status }) => Boolean(status),
     },
   ];
   return lists.flatMap((list) => (list ? [{ ...list, empty: text.allClear() }] : []));

@@ -18,8 +18,9 @@ import { text as tills } from "../../messages/messages-office-tills.js";
 import { text as common } from "../../messages/messages-office.js";
 import { dialogAction } from "../../parts/forms.js";
 import { actionLink, card, hint, page } from "../../parts/layout.js";
-import { MONEY_NOTICES, RECEIPT_NOTICES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
+import { LOT_NOTICES, MONEY_NOTICES, RECEIPT_NOTICES, causeLabel, detailsOf, remedyOf } from "../../parts/letter-causes.js";
 import { balanceUrl, letterGroupUrl, letterListUrl, link, loadReferences, orderLink } from "../../parts/links.js";
+import { expiryColumn, lotColumn } from "../../parts/lot-columns.js";
 import { storeColumn, timeColumn } from "../../parts/table.js";
 import { countAction } from "../stock/stock-actions.js";
 import { effectOfDeleting, groupActions, openDismiss } from "./letter-forms.js";
@@ -152,6 +153,10 @@ function differenceColumns() {
   ];
 }
 
+/** @type {(itemId: string) => import("../../parts/table.js").Column<ShownLetter>[]} The lot that a notice names. */
+const lotColumns = (itemId) =>
+  [lotColumn(), expiryColumn()].map(({ title, show }) => ({ title, show: ({ event }) => show?.({ ...event, itemId }) }));
+
 /** @param {Group} group */
 function explanationOf({ kind, cause, direction }) {
   if (kind !== "NOTICE") return direction === "TO_STORE" ? text.undeliveredExplained() : text.failureExplained();
@@ -213,6 +218,7 @@ export async function letterGroupScreen({ ids: [cause], query }) {
       },
       shown.some(({ event }) => event.type) && { title: text.event(), show: eventText },
       shown.some((letter) => documentLink(letter, cause)) && { title: common.document(), show: (letter) => documentLink(letter, cause) },
+      ...(LOT_NOTICES.has(cause) ? lotColumns(itemId) : []),
       ...(hasDifferences ? differenceColumns() : []),
       hasDifferences &&
         shown.some(isUnbookable) && { title: common.notes(), show: (letter) => isUnbookable(letter) && tills.notBookable() },

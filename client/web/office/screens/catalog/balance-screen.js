@@ -26,6 +26,7 @@ import { movementList } from "../../parts/movement-list.js";
 import { timeColumn } from "../../parts/table.js";
 import { openBlockReturn } from "../goods/supplier-return.js";
 import { transferList } from "../goods/transfer-screens.js";
+import { itemLots, recallBanner } from "../lots/lot-lists.js";
 import { missingUnits } from "../orders/affected-units.js";
 import { holdName } from "../orders/hold-screen.js";
 import { heldUnits } from "../stock/correction-forms.js";
@@ -126,7 +127,7 @@ export async function balanceScreen({ ids: [store, named] }) {
   /** @type {Transfer[]} */
   const requests = await readAll(listOf("/transfers", "transfers", { storeId: store, itemId: item, status: "REQUESTED" }), Infinity);
   const requested = requests.filter(({ fromStoreId }) => fromStoreId === store).reduce((total, { qty }) => total + qty, 0);
-  const [status, { records }, movements, held, incoming, requestList, stop] = await Promise.all([
+  const [status, { records }, movements, held, incoming, requestList, stop, lots] = await Promise.all([
     request(at`/stores/${store}`),
     history(row.lastSeq + 1, CHARTED_MOVEMENTS),
     // The table starts where the row was read, so that the two agree.
@@ -147,6 +148,7 @@ export async function balanceScreen({ ids: [store, named] }) {
     requests.length > 0 &&
       listCard({ ...transferList(), name: "requests", title: text.requests(), source: requests, isDownloadable: false }),
     stopBanner(item),
+    itemLots(item, store),
   ]);
   const actions = [
     actionLink(itemUrl(item), text.inEveryStore()),
@@ -165,11 +167,13 @@ export async function balanceScreen({ ids: [store, named] }) {
       actions,
     },
     stop,
+    recallBanner(item),
     tradingBanner(status),
     silenceBanner(status),
     may.floor(store) && h("div", { class: "o-actions" }, balanceActions(row)),
     top,
     held,
+    lots,
     requestList,
     incoming,
     movements,

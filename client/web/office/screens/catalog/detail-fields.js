@@ -1,17 +1,22 @@
 // @ts-check
-// The fields of an item's category, supplier, attributes and cost.
+// The fields of an item's category, supplier, attributes, cost and shelf life.
 
 import { h } from "../../../shared/elements.js";
+import { parseNumber } from "../../../shared/locale.js";
 import { instantOf, localDate } from "../../../shared/time-zone.js";
 import { exactCostOf } from "../../data/costs.js";
 import { folded } from "../../data/stores.js";
 import { text } from "../../messages/messages-office-catalog.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text as common } from "../../messages/messages-office.js";
 import { costInputs } from "../../parts/cost-fields.js";
 import { InputError, field, input, newId, optional } from "../../parts/fields.js";
 import { pairRows } from "../../parts/pair-rows.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").CatalogItem} CatalogItem */
+
+/** The cluster's limit, which is ten years. */
+const MAX_SHELF_LIFE_DAYS = 3650;
 
 /** @param {CatalogItem["unit"]} unit */
 export const costLabel = (unit) => (unit ? text.costOfUnit({ unit: unit.name }) : text.costOfPiece());
@@ -90,6 +95,12 @@ export function detailFields(entry, categories) {
     if (costFrom && !amount) throw new InputError(text.costNeeded(), cost.control);
     return { cost: amount, costFrom };
   }
+  const shelfLife = input("min-shelf-life", { value: entry.minShelfLifeDays, inputmode: "numeric" });
+  function readShelfLife() {
+    const days = optional(shelfLife) ? parseNumber(shelfLife.value) : 0;
+    if (days === null || days > MAX_SHELF_LIFE_DAYS) throw new InputError(lots.badShelfLife({ most: MAX_SHELF_LIFE_DAYS }), shelfLife);
+    return days || undefined;
+  }
   function readCategory() {
     const typed = optional(category);
     // Only an item that is in the category already can correct its spelling.
@@ -103,8 +114,14 @@ export function detailFields(entry, categories) {
     field(common.supplier(), supplier),
   );
   return {
-    elements: [names, cost.element, date.element, ...attributes.elements],
-    read: () => ({ category: readCategory(), supplier: optional(supplier) ?? null, attributes: attributes.read(), ...readCost() }),
+    elements: [names, cost.element, date.element, field(lots.minShelfLife(), shelfLife, lots.minShelfLifeHint()), ...attributes.elements],
+    read: () => ({
+      category: readCategory(),
+      supplier: optional(supplier) ?? null,
+      attributes: attributes.read(),
+      minShelfLifeDays: readShelfLife(),
+      ...readCost(),
+    }),
     showUnit: cost.showUnit,
   };
 }

@@ -3,7 +3,7 @@
 
 import { badge, userText } from "../../../shared/components.js";
 import { h } from "../../../shared/elements.js";
-import { around } from "../../../shared/locale.js";
+import { around, number } from "../../../shared/locale.js";
 import { url } from "../../../shared/navigation.js";
 import { RequestError } from "../../../shared/transport.js";
 import { filterBy } from "../../app/router.js";
@@ -17,6 +17,7 @@ import { listCard } from "../../lists/list-card.js";
 import { text } from "../../messages/messages-office-catalog.js";
 import { text as homeText } from "../../messages/messages-office-home.js";
 import { text as lists } from "../../messages/messages-office-lists.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text as common } from "../../messages/messages-office.js";
 import { categoryFilter, checkbox, choice, storeFilter, textFilter } from "../../parts/fields.js";
 import { dialogAction } from "../../parts/forms.js";
@@ -25,6 +26,8 @@ import { balanceUrl, itemLink, link, marked, storeCell } from "../../parts/links
 import { stopBadge } from "../../parts/marks.js";
 import { itemColumns, quantityColumn } from "../../parts/table.js";
 import { costColumns } from "../../parts/total-columns.js";
+import { expiringLots, itemLots, recallBanner, recallList } from "../lots/lot-lists.js";
+import { recallAction } from "../lots/lot-screen.js";
 import { costHistoryCard } from "./cost-history.js";
 import { costLabel } from "./detail-fields.js";
 import { openAddToStore, openEditItem, openNewItem } from "./item-forms.js";
@@ -89,12 +92,16 @@ async function detailFilters(query) {
 
 /** @type {import("../../app/router.js").Screen} */
 export async function itemsScreen({ query }) {
-  const isLow = query.get("view") === "low";
+  const view = ["low", "expiring", "recalls"].find((known) => known === query.get("view"));
   const views = tabs([
-    ["/items", text.catalog(), !isLow],
-    ["/items?view=low", homeText.lowOrSoldOut(), isLow],
+    ["/items", text.catalog(), !view],
+    ["/items?view=low", homeText.lowOrSoldOut(), view === "low"],
+    ["/items?view=expiring", lots.expiring(), view === "expiring"],
+    ["/items?view=recalls", lots.recalledLots(), view === "recalls"],
   ]);
-  if (isLow)
+  if (view === "expiring") return page(common.items(), {}, views, ...(await expiringLots(query)));
+  if (view === "recalls") return page(common.items(), {}, views, await recallList());
+  if (view === "low")
     return page(
       common.items(),
       { actions: [actionLink("/plan", homeText.planRestock())] },
@@ -148,6 +155,7 @@ export async function itemScreen({ ids: [itemId], query }) {
       (!target || first.records.length > 0) &&
       dialogAction("merge", target ? text.finishMerge() : text.merge(), () => openMerge(entry)),
     launchAction(entry),
+    isStocked && recallAction(itemId),
     stopSaleAction(entry),
     removeItemAction(entry),
     may.editCatalog() && !target && dialogAction("edit", text.edit(), () => openEditItem(entry), "primary"),
@@ -161,6 +169,7 @@ export async function itemScreen({ ids: [itemId], query }) {
     [common.category(), entry.category && link(url("/items", { category: entry.category }), entry.category)],
     [common.supplier(), entry.supplier && link(url("/items", { supplier: entry.supplier }), entry.supplier)],
     [costLabel(entry.unit), costText(exactCostOf(entry))],
+    [lots.minShelfLife(), entry.minShelfLifeDays ? number(entry.minShelfLifeDays) : null],
     [
       text.attributes(),
       entry.attributes &&
@@ -180,6 +189,7 @@ export async function itemScreen({ ids: [itemId], query }) {
     ],
   ]);
   const store = query.get("store") ?? "";
+  const lotCard = isStocked && first.records.length > 0 && itemLots(itemId, store);
   const filter = isStocked && (store !== "" || !(await fewStores())) && filterBar(await storeFilter(store));
   const stores =
     (isStocked || first.records.length > 0) &&
@@ -205,10 +215,12 @@ export async function itemScreen({ ids: [itemId], query }) {
     { back: ["/items", common.items()], badges: [stopBadge(itemId), ...badgesOf(entry)], actions },
     alias,
     await stopBanner(itemId),
+    recallBanner(itemId),
     await launchCard(entry),
     card(common.details(), details, ordersLink(itemId)),
     filter,
     stores,
+    await lotCard,
     await costHistoryCard(entry),
   );
 }

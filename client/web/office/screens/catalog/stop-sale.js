@@ -12,6 +12,7 @@ import { inKits } from "../../data/kit-orders.js";
 import { listOf } from "../../data/sources.js";
 import { may, seesChain } from "../../data/viewer.js";
 import { listCard } from "../../lists/list-card.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text as orders } from "../../messages/messages-office-orders.js";
 import { text } from "../../messages/messages-office-trading.js";
 import { text as common } from "../../messages/messages-office.js";
@@ -97,9 +98,11 @@ const orderColumns = () => [
   { title: common.id(), value: ({ orderId, holdId }) => orderId ?? holdId, isHidden: true },
 ];
 
-/** @type {import("../../app/router.js").Screen} */
-export async function itemOrdersScreen({ ids: [item], query }) {
-  await loadItems([item]);
+/**
+ * The item's open and shipped orders, or only those that may have units of `lot`. Its entry must be loaded.
+ * @type {(item: string, query: URLSearchParams, lot?: string) => Promise<(HTMLElement | null)[]>}
+ */
+export async function orderLists(item, query, lot) {
   const path = at`/catalog/${item}/orders`;
   const since = instantOf(`${query.get("since")}T00:00`).toJSON();
   /** @type {string | null | undefined} */
@@ -111,22 +114,24 @@ export async function itemOrdersScreen({ ids: [item], query }) {
     for (const order of found.orders) Object.assign(order, inKits(order, entry));
   }
   const items = (/** @type {ItemOrder} */ { itemId }) => [itemId];
-  const [notice, open, shipped] = await Promise.all([
-    stopBanner(item),
+  const subject = lot ? () => [item, lot] : undefined;
+  const [open, shipped] = await Promise.all([
     listCard({
       name: "open-orders",
-      title: text.openOrders(),
-      empty: text.noOpenOrders(),
-      source: listOf(path, "orders", { stage: "OPEN" }, "after", onPage),
+      title: (lot ? lots : text).openOrders(),
+      empty: lot ? lots.noOrders() : text.noOpenOrders(),
+      subject,
+      source: listOf(path, "orders", { stage: "OPEN", lot }, "after", onPage),
       items,
       columns: orderColumns(),
     }),
     listCard({
       name: "shipped-orders",
-      title: text.shippedOrders(),
+      title: (lot ? lots : text).shippedOrders(),
       about: text.shippedAbout(),
-      empty: text.noShippedOrders(),
-      source: listOf(path, "orders", { stage: "SHIPPED", since }, "after", onPage),
+      empty: lot ? lots.noOrders() : text.noShippedOrders(),
+      subject,
+      source: listOf(path, "orders", { stage: "SHIPPED", since, lot }, "after", onPage),
       items,
       columns: [
         ...orderColumns(),
@@ -135,13 +140,23 @@ export async function itemOrdersScreen({ ids: [item], query }) {
       ],
     }),
   ]);
-  return page(
-    text.ordersOf({ item: nameOf(item) }),
-    { back: [itemUrl(item), nameOf(item)], actions: [entry && stopSaleAction(entry)] },
-    notice,
+  return [
     open,
     filterBar(textFilter("since", text.shippedSince(), query, { type: "date" })),
     archivedUntil ? banner("warn", text.earlierArchived({ time: dateTime(archivedUntil) })) : null,
     shipped,
+  ];
+}
+
+/** @type {import("../../app/router.js").Screen} */
+export async function itemOrdersScreen({ ids: [item], query }) {
+  await loadItems([item]);
+  const entry = entryOf(item);
+  const [notice, lists] = await Promise.all([stopBanner(item), orderLists(item, query)]);
+  return page(
+    text.ordersOf({ item: nameOf(item) }),
+    { back: [itemUrl(item), nameOf(item)], actions: [entry && stopSaleAction(entry)] },
+    notice,
+    ...lists,
   );
 }

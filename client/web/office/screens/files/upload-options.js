@@ -35,7 +35,6 @@ const SWITCHES = [
   "as-stock",
   "adopt-units",
   "replace-later-costs",
-  "block-expired",
   "dash-is-zero",
   "raw",
 ];
@@ -190,7 +189,6 @@ export function uploadOptions() {
     may.editCatalog() && [choice(switches["no-catalog"], text.noCatalog()), choice(switches["catalog-only"], text.catalogOnly())],
     choice(switches["whole-numbers"], text.wholeNumbers()),
     choice(switches["as-stock"], text.asStock()),
-    choice(switches["block-expired"], text.blockExpired()),
     choice(switches["dash-is-zero"], text.dashIsZero()),
     choice(switches.raw, text.rawIds()),
   );

@@ -89,9 +89,10 @@ const reportedOnlyByOthers = ({ reported }) => Math.max(0, Math.max(reported?.TI
 /**
  * Books `arrived` further units. The oldest line fills first, and the last takes any excess.
  * @type {(row: Pick<ItemRow, "lines">, arrived: number,
- *   options?: { closesRest?: boolean, timeOf?: (line: Transfer) => string | undefined, cost?: Transfer["cost"] }) => Command[]}
+ *   options?: { closesRest?: boolean, timeOf?: (line: Transfer) => string | undefined, cost?: Transfer["cost"],
+ *   lot?: { lot?: string, expiresOn?: string } }) => Command[]}
  */
-export function receipt(row, arrived, { closesRest, timeOf, cost } = {}) {
+export function receipt(row, arrived, { closesRest, timeOf, cost, lot } = {}) {
   const open = row.lines.filter(isOnItsWay);
   let left = arrived;
   return open.flatMap((line) => {
@@ -109,6 +110,7 @@ export function receipt(row, arrived, { closesRest, timeOf, cost } = {}) {
       reporter: "STAFF",
       occurredAt,
       ...(cost && { cost }),
+      ...lot,
     };
     const closing = closesRest && rest > 0 ? [closure({ ...line, inTransit: rest, version: undefined }, occurredAt)] : [];
     return [commandOn("receiveTransfer", line, fields), ...closing];

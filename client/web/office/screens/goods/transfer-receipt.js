@@ -14,6 +14,7 @@ import { may, seesCosts } from "../../data/viewer.js";
 import { text as catalog } from "../../messages/messages-office-catalog.js";
 import { text } from "../../messages/messages-office-documents.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text as common } from "../../messages/messages-office.js";
 import { invoiceCostInput } from "../../parts/cost-fields.js";
 import { InputError, checkbox, choice, quantityInput } from "../../parts/fields.js";
@@ -23,6 +24,7 @@ import { marked } from "../../parts/links.js";
 import { stopBadge } from "../../parts/marks.js";
 import { quantityColumn, tableFrame, tableParts } from "../../parts/table.js";
 import { entryQuestions } from "../stock/entry-questions.js";
+import { lotFields } from "../stock/lot-inputs.js";
 import { noteDateField } from "../stock/note-date-field.js";
 import { receipt } from "./transfer-commands.js";
 import { fingerprint, isOnItsWay, orderedCost } from "./transfer-document.js";
@@ -32,7 +34,7 @@ import { documentUrl, documentWriter, readDocument } from "./transfer-records.js
 /** @typedef {import("./transfer-document.js").ItemRow} ItemRow */
 /**
  * @typedef {ItemRow & Record<"arrived" | "damaged", ReturnType<typeof quantityInput>>
- *   & { cost?: ReturnType<typeof invoiceCostInput>, difference: HTMLElement }} Entry
+ *   & { cost?: ReturnType<typeof invoiceCostInput>, lot?: ReturnType<typeof lotFields>, difference: HTMLElement }} Entry
  */
 
 /** The confirmation of an excess names this many items. */
@@ -50,13 +52,17 @@ function newEntry(row, earlier) {
   const damaged = quantityInput(row.itemId, null, text.damagedOf({ item }));
   Object.assign(damaged.control, { name: "damaged", required: false });
   const cost = !row.lines[0].fromStoreId && seesCosts() ? invoiceCostInput(row.itemId) : undefined;
+  // Goods from another store bring their lots.
+  const lot = row.lines[0].fromStoreId ? undefined : lotFields();
   const typed = earlier?.find(({ itemId }) => itemId === row.itemId);
   if (typed && fingerprint(typed.lines) === fingerprint(row.lines)) {
     arrived.control.value = typed.arrived.control.value;
     damaged.control.value = typed.damaged.control.value;
     cost?.controls.forEach((control, at) => (control.value = typed.cost?.controls[at].value ?? ""));
+    lot?.controls.forEach((control, at) => (control.value = typed.lot?.controls[at].value ?? ""));
+    lot?.element.toggleAttribute("open", Boolean(typed.lot?.element.open));
   }
-  return { ...row, arrived, damaged, cost, difference: h("span") };
+  return { ...row, arrived, damaged, cost, lot, difference: h("span") };
 }
 
 /** @param {Entry} entry Negative if fewer units arrive than are on their way. */
@@ -74,7 +80,7 @@ function readEntry(entry) {
   const arrived = entry.arrived.read(0);
   const damaged = entry.damaged.control.value.trim() ? entry.damaged.read(0) : 0;
   if (damaged > arrived) throw new InputError(text.tooManyDamaged({ item: nameOf(entry.itemId) }), entry.damaged.control);
-  return { ...entry, arrived, damaged, cost: entry.cost?.read() };
+  return { ...entry, arrived, damaged, cost: entry.cost?.read(), lot: entry.lot?.read() };
 }
 
 /** @param {Entry} entry */
@@ -100,6 +106,7 @@ function entryTable(entries) {
         lines.filter(isOnItsWay).every(({ fromBlockId }) => fromBlockId) ? text.arrivesBlocked() : damaged.element,
     },
     ...(entries[0].cost ? [{ title: catalog.invoiceCost(), show: costCell }] : []),
+    ...(entries[0].lot ? [{ title: lots.lot(), show: (/** @type {Entry} */ { lot }) => lot?.element }] : []),
     { title: text.difference(), show: ({ difference }) => difference },
   ];
   const { head, row } = tableParts(columns);
@@ -158,7 +165,7 @@ function receiptForm(shipment, transferId, entries, date) {
     if (changed.length === 0) throw new InputError(text.nothingArrived(), entries[0].arrived.control);
     if (!confirmation.checked && changed.some(({ arrived, inTransit }) => arrived > inTransit))
       throw new InputError(text.excessUnconfirmed(), confirmation);
-    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, timeOf: date.read, cost: row.cost }));
+    const receipts = changed.flatMap((row) => receipt(row, row.arrived, { closesRest, timeOf: date.read, cost: row.cost, lot: row.lot }));
     /** @type {import("../stock/entry-questions.js").Line[]} */
     const arriving = changed
       .filter(({ arrived }) => arrived > 0)
@@ -174,11 +181,12 @@ function receiptForm(shipment, transferId, entries, date) {
     await checkOnce(attempt, () => questions.check(arriving));
     const blocks = changed
       .filter(({ damaged }) => damaged > 0)
-      .map(({ itemId, damaged }) => ({
+      .map(({ itemId, damaged, lot }) => ({
         op: "block",
         holdId: `H-${attempt.uuid(itemId)}`,
         reason: REASONS.DAMAGED_ON_DELIVERY,
         reference,
+        ...lot,
         lines: [{ storeId: toStoreId, itemId, qty: damaged }],
       }));
     const items = changed.map(({ itemId }) => itemId);

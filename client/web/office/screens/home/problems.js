@@ -29,8 +29,8 @@ const tile = (href, figure, title, summary, isUrgent = false) =>
   );
 
 /** @type {(list: AttentionList, store?: string) => Promise<HTMLElement | null>} A list that cannot be read does not count as empty. */
-async function tileOf({ name, title, summary, source, count, isUrgent = () => true }, store) {
-  const href = url(`/attention/${name}`, { store });
+async function tileOf({ name, title, summary, source, count, href: path, isUrgent = () => true }, store) {
+  const href = path ?? url(`/attention/${name}`, { store });
   const found = await source(undefined, MOST_COUNTED).catch(() => null);
   if (!found?.records.length) return found?.next === null ? null : tile(href, "?", title, text.notChecked());
   const figure = countText(count?.(found.records) ?? found.records.length, found);

@@ -5,6 +5,7 @@ import { h } from "../../../shared/elements.js";
 import { day } from "../../../shared/locale.js";
 import { amount } from "../../data/catalog.js";
 import { costText } from "../../data/costs.js";
+import { suggestedLots } from "../../data/lot-sources.js";
 import { listOf, readAll } from "../../data/sources.js";
 import { storeName } from "../../data/stores.js";
 import { seesCosts } from "../../data/viewer.js";
@@ -18,6 +19,7 @@ import { banner } from "../../parts/layout.js";
 import { receipt } from "../goods/transfer-commands.js";
 import { numberOf } from "../goods/transfer-labels.js";
 import { openBalanceDialog } from "./balance-dialog.js";
+import { lotFields } from "./lot-inputs.js";
 import { MAX_REFERENCE_LENGTH } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Row} Row */
@@ -41,7 +43,8 @@ function deliveryChoice(control, transfer) {
 /** @param {Row} opened */
 export async function openReceipt(opened) {
   const { storeId, itemId } = opened;
-  const [expected, requested] = await Promise.all([inbound(opened, "SHIPPED"), inbound(opened, "REQUESTED")]);
+  const [expected, requested, known] = await Promise.all([inbound(opened, "SHIPPED"), inbound(opened, "REQUESTED"), suggestedLots(opened)]);
+  const lot = lotFields(known);
   const qty = quantityInput(itemId, null, common.quantity());
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
   const referenceField = field(goods.referenceOptional(), reference);
@@ -67,7 +70,7 @@ export async function openReceipt(opened) {
     const transfer = chosen();
     if (!transfer && !separate.checked) throw new InputError(text.chooseDelivery(), options[0]);
     const invoiced = costField.hidden ? undefined : (cost.read() ?? undefined);
-    if (transfer) return receipt({ lines: [transfer] }, qty.read(), { cost: invoiced })[0];
+    if (transfer) return receipt({ lines: [transfer] }, qty.read(), { cost: invoiced, lot: lot.read() })[0];
     return {
       op: "receive",
       storeId,
@@ -77,6 +80,7 @@ export async function openReceipt(opened) {
       reference: optional(reference),
       reporter: "STAFF",
       cost: invoiced,
+      ...lot.read(),
     };
   }
   openBalanceDialog(opened, {
@@ -87,6 +91,7 @@ export async function openReceipt(opened) {
       field(common.quantity(), qty.element),
       referenceField,
       seesCosts() && costField,
+      lot.element,
     ],
     effect: ({ onHand, blocked }) => ({ onHand: onHand + qty.read(), blocked: chosen()?.fromBlockId ? blocked + qty.read() : blocked }),
     command,

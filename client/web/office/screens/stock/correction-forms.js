@@ -5,12 +5,15 @@ import { REASONS, wasteReason } from "../../../shared/store-reasons.js";
 import { amount } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
+import { suggestedLots } from "../../data/lot-sources.js";
 import { text as goods } from "../../messages/messages-office-goods.js";
+import { text as lots } from "../../messages/messages-office-lots.js";
 import { text } from "../../messages/messages-office-stock.js";
 import { text as common } from "../../messages/messages-office.js";
 import { InputError, field, input, optional, quantityInput, select } from "../../parts/fields.js";
 import { banner, hint } from "../../parts/layout.js";
 import { clusterTime, openBalanceDialog } from "./balance-dialog.js";
+import { lotCounts, lotFields } from "./lot-inputs.js";
 import { MAX_REFERENCE_LENGTH, reasonField } from "./stock-fields.js";
 
 /** @typedef {import("../../../shared/api-types.d.ts").Hold} Hold */
@@ -37,14 +40,16 @@ export async function openCount(opened, reason = REASONS.SHELF_COUNT) {
   const { storeId, itemId, reserved } = opened;
   const occurredAt = await clusterTime(opened);
   const qty = quantityInput(itemId, null, text.countedQuantity());
+  const byLot = lotCounts(itemId, await suggestedLots(opened));
   openBalanceDialog(opened, {
     title: text.count(),
     content: [
       hint(text.countExplained()),
       field(text.countedQuantity(), qty.element, reserved > 0 && text.includeReserved({ amount: amount(reserved, itemId) })),
+      byLot.element,
     ],
     effect: (row) => ({ onHand: qty.read(0) + row.onHand - opened.onHand }),
-    command: () => ({ op: "count", storeId, itemId, counted: qty.read(0), occurredAt, reason }),
+    command: () => ({ op: "count", storeId, itemId, counted: qty.read(0), occurredAt, reason, lots: byLot.read(qty.read(0)) }),
     entry: () => ({ kind: "count", qty: qty.read(0) }),
     guarded: ["counted", "adjusted"],
     isCorrection: true,
@@ -62,6 +67,7 @@ export async function openAdjustment(opened) {
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.MISTAKE]);
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
+  const lot = lotFields(await suggestedLots(opened));
   const delta = () => (direction.value === "add" ? qty.read() : -qty.read());
   openBalanceDialog(opened, {
     title: text.adjust(),
@@ -71,9 +77,10 @@ export async function openAdjustment(opened) {
       field(common.quantity(), qty.element),
       reason.elements,
       field(goods.referenceOptional(), reference),
+      lot.element,
     ],
     effect: (row, isCounted) => ({ onHand: row.onHand + (delta() > 0 || isCounted ? delta() : -readUnblocked(qty, row)) }),
-    command: (row) => ({ ...adjustment(row, delta(), time), reason: reason.read(), reference: optional(reference) }),
+    command: (row) => ({ ...adjustment(row, delta(), time), ...lot.read(), reason: reason.read(), reference: optional(reference) }),
     entry: () => ({ kind: delta() > 0 ? "gain" : "loss", qty: qty.read(), reference: optional(reference) }),
     guarded: ["counted", "adjusted", "received"],
     isCorrection: true,
@@ -88,6 +95,7 @@ export async function openWriteOff(opened) {
   const qty = quantityInput(opened.itemId, null, common.quantity());
   const reason = reasonField([REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE]);
   const reference = input("reference", { maxlength: MAX_REFERENCE_LENGTH });
+  const lot = lotFields(await suggestedLots(opened));
   openBalanceDialog(opened, {
     title: text.writeOff(),
     content: [
@@ -96,9 +104,15 @@ export async function openWriteOff(opened) {
       field(common.quantity(), qty.element),
       reason.elements,
       field(goods.referenceOptional(), reference),
+      lot.element,
     ],
     effect: (row, isCounted) => ({ onHand: row.onHand - (isCounted ? qty.read() : readUnblocked(qty, row)) }),
-    command: (row) => ({ ...adjustment(row, -qty.read(), time), reason: wasteReason(reason.read()), reference: optional(reference) }),
+    command: (row) => ({
+      ...adjustment(row, -qty.read(), time),
+      ...lot.read(),
+      reason: wasteReason(reason.read()),
+      reference: optional(reference),
+    }),
     entry: () => ({ kind: "loss", qty: qty.read(), reference: optional(reference) }),
     guarded: ["counted", "adjusted", "blocked"],
     isCorrection: true,
@@ -109,18 +123,20 @@ export async function openWriteOff(opened) {
 }
 
 /** @param {Row} opened */
-export function openBlock(opened) {
+export async function openBlock(opened) {
   const { storeId, itemId } = opened;
   const qty = quantityInput(itemId, null, common.quantity());
   const reason = reasonField([REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.DAMAGED_ON_DELIVERY, REASONS.RETURNED_DAMAGED]);
+  const lot = lotFields(await suggestedLots(opened));
   openBalanceDialog(opened, {
     title: text.block(),
-    content: [hint(text.blockExplained()), field(common.quantity(), qty.element), reason.elements],
+    content: [hint(text.blockExplained()), field(common.quantity(), qty.element), reason.elements, lot.element],
     effect: (row) => ({ blocked: row.blocked + readUnblocked(qty, row) }),
     command: (_, { uuid }) => ({
       op: "block",
       holdId: `H-${uuid()}`,
       reason: reason.read(),
+      ...lot.read(),
       lines: [{ storeId, itemId, qty: qty.read() }],
     }),
     guarded: ["blocked"],
@@ -142,7 +158,11 @@ export async function openBlockEnding(opened, holdId, op) {
   const qty = quantityInput(itemId, held, common.quantity());
   openBalanceDialog(opened, {
     title: isLoss ? text.writeOff() : text.release(),
-    content: [hint(isLoss ? text.writeOffExplained() : text.releaseExplained()), field(common.quantity(), qty.element)],
+    content: [
+      hint(isLoss ? text.writeOffExplained() : text.releaseExplained()),
+      !isLoss && hold.reason === REASONS.RECALLED && banner("warn", lots.releaseRecalled()),
+      field(common.quantity(), qty.element),
+    ],
     effect({ onHand, blocked }, isCounted) {
       const units = qty.read();
       if (units > held) throw new InputError(goods.moreThanBlocked({ amount: amount(held, itemId) }), qty.control);
