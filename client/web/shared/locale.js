@@ -118,6 +118,10 @@ export function day(timestamp) {
 export const dayRange = (from, to) =>
   new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }).formatRange(new Date(from), new Date(to));
 
+/** @param {string} date Such as `2026-12-31`. It always has its year, as on a label. */
+export const calendarDate = (date) =>
+  new Date(date).toLocaleDateString(locale, { day: "numeric", month: "short", year: "numeric", timeZone: "UTC" });
+
 /** @param {string} date A calendar date. */
 export const monthName = (date) => new Date(date).toLocaleDateString(locale, { month: "long", year: "numeric", timeZone: "UTC" });
 

@@ -83,6 +83,7 @@ export const LABEL_RULES = [
   rule({ reasonCode: ["TRANSFER_REQUEST"] }, text.noLongerSetAside()),
   rule({ reasonCode: ["MERGED"], kind: ["ADJUSTED"] }, text.merged()),
   rule({ reasonCode: ["TRANSFER_CANCELLED"] }, text.transferCancelled()),
+  rule({ reasonCode: ["LOTS"] }, text.lotsNoted()),
   rule({ kind: ["CREATED"], sign: [1] }, text.openingStock()),
   // An upload and the store view create an empty row, and then count it.
   rule({ kind: ["COUNTED"], version: [2], sign: [1], isWholeBalance: true }, text.openingStock()),

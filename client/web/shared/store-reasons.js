@@ -25,6 +25,12 @@ export const REASONS = {
 /** The reason of a count that is made from the count list. It has no `reasonCode`. */
 export const COUNT_LIST = "count list";
 
+/** The reason of a count by lot. It has no `reasonCode`. */
+export const DATE_CHECK = "date check";
+
+/** The reason of the leader's block of a recalled lot, and of its write-off. That of an expired lot is `REASONS.OUT_OF_DATE`. */
+export const RECALLED = "Recalled";
+
 /** The reason of an edit that states the real weight of a line. */
 export const WEIGHED = "weighed";
 
@@ -52,6 +58,8 @@ const STORED = {
   WEIGHED,
   DISMISSED: "dismissed",
   COUNT_LIST,
+  DATE_CHECK,
+  RECALLED,
   RETURNED_UNSELLABLE,
   SUPPLIER_RETURN: "supplier return",
   MATCHED: "matched with its document",

@@ -8,7 +8,8 @@ import { visit } from "../shared/navigation.js";
  * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, sender: string,
  *   request: string, stocktake: string, shown: number }} Route
  * @typedef {{ caller: import("./data/store-api.js").Caller, route: Route }} Context
- * @typedef {{ itemId: string, qty: number, at: string, isByName?: boolean }} Scan
+ * @typedef {{ itemId: string, qty: number, at: string, label?: Lot, isByName?: boolean }} Scan
+ * @typedef {import("./data/store-lots.js").Lot} Lot
  */
 
 /**
@@ -95,13 +96,19 @@ export function address(route) {
 /**
  * Goes to a place in the store view. Unlike a change of `location.hash`, this takes effect before the next key press.
  * @param {string} target An `address`.
- * @param {{ replace?: boolean, byTyping?: boolean, scannedUnits?: number }} options `byTyping` leaves the search field's text and focus
- *   alone.
+ * @param {{ replace?: boolean, byTyping?: boolean, scan?: { qty: number, label?: Lot } }} options `byTyping` leaves the search field's
+ *   text and focus alone.
  */
-export function navigate(target, { replace = false, byTyping = false, scannedUnits } = {}) {
-  visit(target, { replace, state: { scannedUnits, isScanSaved: false } });
+export function navigate(target, { replace = false, byTyping = false, scan } = {}) {
+  visit(target, { replace, state: { scannedUnits: scan?.qty, scannedLabel: scan?.label, isScanSaved: false } });
   document.dispatchEvent(new CustomEvent("store-navigate", { detail: { byTyping } }));
 }
+
+/** @param {{ itemId: string, qty: number, label?: Lot }} scan */
+export const openItem = (scan) => navigate(address({ store: currentRoute().store, item: scan.itemId }), { scan });
+
+/** @returns {Lot | undefined} The lot on the label that opened the item's screen. */
+export const scannedLabel = () => history.state?.scannedLabel;
 
 /** @returns {number | undefined} What the scan that opened the item's screen stands for. */
 export const scannedUnits = () => history.state?.scannedUnits;

@@ -23,6 +23,7 @@ import { keyQuantity } from "./scan/store-keyed.js";
 import { Scans, scanInto } from "./scan/store-scans.js";
 import { searchForm } from "./scan/store-search.js";
 import { countingScreen } from "./screens/store-counting.js";
+import { datesScreen, recallBanner } from "./screens/store-date-list.js";
 import { deliveryScreen, receiveScreen } from "./screens/store-deliveries.js";
 import { gapsScreen } from "./screens/store-gaps.js";
 import { itemScreen } from "./screens/store-item.js";
@@ -72,6 +73,7 @@ function screenOf(route) {
   if (route.stocktake) return route.filter === "review" ? reviewScreen : countingScreen;
   if (route.tab === "count" && route.filter === "gaps") return gapsScreen;
   if (route.tab === "count" && route.filter === "today") return todayScreen;
+  if (route.tab === "count" && route.filter === "dates") return datesScreen;
   return route.tab === "pending" ? pendingScreen : (TABS.find(({ tab }) => tab === route.tab) ?? TABS[0]).screen;
 }
 
@@ -354,6 +356,7 @@ class StoreView {
           this.#refreshError,
           button(text.retry(), () => this.#refresh(), { class: "s-secondary" }),
         ),
+      recallBanner(this.#route),
       tradingBanner(),
       ...deviceBanners(this.#route),
       hasNewVersion() &&

@@ -22,6 +22,8 @@ pub const DIRECTORY: Request = Request("GET /store-directory?limit=1000");
 pub const TIME_ZONE: Request = Request("GET /time-zone");
 /// The rows that a phone offers for counting. It reads them a few times a day.
 pub const COUNT_LIST: Request = Request("GET /stores/{store}/count-list");
+/// The rows whose dates a phone offers for checking, and the blocked lots. It reads them a few times a day, and when a lot is blocked.
+pub const DATE_LIST: Request = Request("GET /stores/{store}/date-list");
 /// The stream of an agent's copy.
 pub const AGENT_COPY: Request = Request("GET /feed?storeId={store}&copy=rows,catalog,transfers,movements");
 /// The rows of a store.
@@ -67,7 +69,8 @@ impl Device {
     fn requests(self) -> Vec<Request> {
         match self {
             Self::Phone => {
-                [&[STATUS, PHONE_COPY, DIRECTORY, TIME_ZONE, COUNT_LIST][..], &PHONE_REREADS].concat()
+                [&[STATUS, PHONE_COPY, DIRECTORY, TIME_ZONE, COUNT_LIST, DATE_LIST][..], &PHONE_REREADS]
+                    .concat()
             }
             Self::Agent => vec![STATUS, AGENT_COPY, HEARTBEAT, EVENTS],
         }
@@ -103,7 +106,7 @@ mod tests {
     use super::*;
 
     fn phone_and(request: &str) -> Vec<String> {
-        let reads = [STATUS, DIRECTORY, TIME_ZONE, COUNT_LIST].into_iter().chain(PHONE_REREADS);
+        let reads = [STATUS, DIRECTORY, TIME_ZONE, COUNT_LIST, DATE_LIST].into_iter().chain(PHONE_REREADS);
         let reads = reads.map(|read| format!("GET {}", read.path("S1")));
         reads.chain([format!("GET {}&resume=a.1", PHONE_COPY.path("S1")), request.to_owned()]).collect()
     }

@@ -77,6 +77,7 @@ export const text = messages({
   },
   deliveryUpdated: { en: "Delivery updated", es: "Envío actualizado", pt: "Remessa atualizada" },
   saleStopped: { en: "Sale stopped", es: "Venta detenida", pt: "Venda suspensa" },
+  lotsNoted: { en: "Lots recorded", es: "Lotes registrados", pt: "Lotes registrados" },
   saleResumed: { en: "Sale resumed", es: "Venta reanudada", pt: "Venda retomada" },
   storeOpened: { en: "Store reopened", es: "Tienda reabierta", pt: "Loja reaberta" },
   storePaused: { en: "Store paused", es: "Tienda en pausa", pt: "Loja pausada" },

@@ -11,6 +11,8 @@ export const reasons = messages({
   STORE_USE: { en: "Store use", es: "Uso interno", pt: "Uso interno" },
   SHELF_COUNT: { en: "shelf count", es: "conteo de estante", pt: "contagem de prateleira" },
   COUNT_LIST: { en: "count list", es: "lista de conteo", pt: "lista de contagem" },
+  DATE_CHECK: { en: "date check", es: "revisión de fechas", pt: "conferência de datas" },
+  RECALLED: { en: "Recalled", es: "Retirado del mercado", pt: "Recolhido" },
   PICK_CHECK: { en: "pick check", es: "conteo al preparar", pt: "contagem na separação" },
   EMPTY_SHELF: { en: "empty shelf", es: "estante vacío", pt: "prateleira vazia" },
   SHORT_PICK: { en: "short pick", es: "faltante al preparar", pt: "falta na separação" },

@@ -14,7 +14,7 @@ import { request } from "./store-connection.js";
  *   preordered?: number, signalBasis?: string, oversold: boolean, retired: boolean, lastSeq: number }} Row
  * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: { itemId: string, qty: number }[],
  *   mergedInto?: string, category?: string, stopSale?: { reason: string, since: string },
- *   tracked?: boolean, unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
+ *   tracked?: boolean, minShelfLifeDays?: number, unit?: import("../../shared/store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string, reported?: Record<string, number>, stopped?: { itemId: string, reserved: number } }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
@@ -33,7 +33,8 @@ import { request } from "./store-connection.js";
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
  *   alreadyCounted?: boolean, holdId?: string, reasonCode?: string, bookEntry?: boolean, superseded?: boolean, staff?: string,
- *   eventId?: string, version: number, incoming?: { transferId: string, toStoreId: string, qty: number } }} Movement
+ *   eventId?: string, version: number, lots?: import("./store-lots.js").LotUnits[],
+ *   incoming?: { transferId: string, toStoreId: string, qty: number } }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,

@@ -3,7 +3,7 @@
 
 import { withSeparators } from "../../shared/gs1-separators.js";
 import { codeKey } from "../../shared/store-barcode.js";
-import { identify } from "../scan/store-labels.js";
+import { identify, readLot } from "../scan/store-labels.js";
 import { times, unitOf } from "./store-amounts.js";
 import { findCatalogItem, findRow, recover } from "./store-api.js";
 import { request } from "./store-connection.js";
@@ -55,6 +55,12 @@ export function putCatalogItem(entry) {
   changed("catalog");
 }
 
+/** @type {(match: Match | null, code: string) => Match | null} */
+function withLabel(match, code) {
+  const label = match && readLot(withSeparators(code));
+  return label ? { ...match, label } : match;
+}
+
 /**
  * As in the cluster, an item's id wins over a code that is spelled like it.
  * @type {(code: string) => Match | null}
@@ -63,7 +69,8 @@ export function matchInCopy(code) {
   const isItem = (/** @type {string} */ id) => copy.rows.has(id);
   if (isItem(code)) return { itemId: code, qty: 1 };
   if (copy.stopped.has(code)) return { itemId: copy.stopped.get(code)?.mergedInto ?? code, qty: 1 };
-  return identify(withSeparators(code), { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+  const match = identify(withSeparators(code), { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+  return withLabel(match, code);
 }
 
 /** @type {(code: string) => Promise<Match | null>} */
@@ -76,7 +83,7 @@ export async function matchInCluster(code) {
   }
   if (items.length === 0) return null;
   putCatalogItem(items[0]);
-  return { itemId: items[0].itemId, qty: codeQty ?? 0 };
+  return withLabel({ itemId: items[0].itemId, qty: codeQty ?? 0 }, code);
 }
 
 /** @param {string} query Is looked for among the names of the whole catalog, of which the copy has only the store's part. */

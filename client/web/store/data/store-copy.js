@@ -23,7 +23,7 @@ import { clear, keepOnly, save } from "./store-storage.js";
 
 /** These parts are stored together with the position in the feed, and the others each by itself. */
 const CHECKPOINT_PARTS = /** @type {const} */ (["rows", "catalog", "lists"]);
-const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory", "counts"]);
+const SEPARATE_PARTS = /** @type {const} */ (["tallies", "scopes", "notes", "stopped", "directory", "counts", "dates", "recalls"]);
 const SAVE_DELAY_MS = 300;
 /** Changed rows are stored apart from the rest until there are this many, so that a sale does not rewrite a whole store. */
 const MAX_CHANGED_ROWS = 1000;
@@ -49,6 +49,10 @@ export const copy = {
   directory: { readAt: 0 },
   /** @type {import("./store-day-counts.js").DayCounts | null} */
   counts: null,
+  /** @type {import("./store-dates.js").Dates} */
+  dates: { readAt: 0, today: "", listed: [], checked: [], lots: new Map(), dated: new Set(), tasks: [], knownBlocks: new Set() },
+  /** @type {{ lots: { itemId: string, lot: string, reason: string }[], timeZone?: string }} The recalled lots, and the zone of dates. */
+  recalls: { lots: [] },
   /**
    * `seenAt` is the last time at which the node responded. `modelVersion` is part of the stored format, and is never read: the page of
    * release 0.6 needs a number there when it opens this copy after a rollback.
@@ -71,7 +75,8 @@ export const copy = {
   /**
    * What the user has entered, and the cluster does not keep.
    * @type {{ place: string, destinations: string[], picks: Record<string, Map<string, number>>, gaps?: Gap[],
-   *   packed?: Record<string, number>, isListBlind?: boolean, isStocktakeBlind?: boolean }}
+   *   packed?: Record<string, number>, packedLots?: Record<string, import("./store-lots.js").LotMark[]>,
+   *   isListBlind?: boolean, isStocktakeBlind?: boolean }}
    */
   notes: { place: "SALES_FLOOR", destinations: [], picks: {} },
 };
@@ -225,6 +230,7 @@ export function pruneDetails() {
     ["stocktakes", "scopes", copy.scopes],
     ["orders", "notes", copy.notes.picks],
     ["requests", "notes", copy.notes.packed ?? {}],
+    ["requests", "notes", copy.notes.packedLots ?? {}],
   ];
   for (const [name, part, byId] of details) {
     for (const id of Object.keys(byId)) {

@@ -7,6 +7,7 @@
 
 import { recover } from "./store-api.js";
 import { request } from "./store-connection.js";
+import { lotOf, lotsFor, shippedLots } from "./store-lots.js";
 import { duplicateHandOvers, duplicateReceipts, lineOf } from "./store-reports.js";
 import { recordId } from "./store-write.js";
 
@@ -26,6 +27,16 @@ const CANCELLED = { code: "request_cancelled", detail: "the goods were shipped a
 const findDocument = (path) => request(path).catch(recover([403, 404, 410], null));
 
 /**
+ * Colleagues may share a block, so units that still fit it are no duplicates.
+ * @type {(command: any, effects: import("./store-copy.js").Effects) => Promise<{ duplicates: number, open: number }>}
+ */
+async function readBlock({ holdId, lines: [units], ifOpenQty = units.qty }, { blocks }) {
+  const [seen, now] = [lineOf(blocks?.[0], units), lineOf(await findDocument(`/holds/${holdId}`), units)];
+  const duplicates = now && units.qty > now.reserved ? ifOpenQty - now.reserved - (now.released - (seen?.released ?? 0)) : 0;
+  return { duplicates, open: now?.reserved ?? 0 };
+}
+
+/**
  * For each command that names a document, the members of its event and its goods.
  * @type {Record<string, (command: any, effects: import("./store-copy.js").Effects) => Promise<{ event: object, goods: Goods[] }>>}
  */
@@ -39,16 +50,15 @@ const EVENTS = {
     });
     return { event: { type: "FULFILLMENT", orderId }, goods: lines.map(goods) };
   },
-  async receiveTransfer({ transferId, qty, ifOpenQty, reporter }, { transfers = [] }) {
+  async receiveTransfer({ transferId, qty, ifOpenQty, reporter, lots }, { transfers = [] }) {
     const [[seen], now] = [transfers.filter((line) => line.transferId === transferId), await findDocument(`/transfers/${transferId}`)];
     const duplicates = duplicateReceipts({ reporter, qty, ifOpenQty }, seen, now);
-    return { event: { type: "RECEIPT", transferId }, goods: [{ itemId: seen.itemId, qty, duplicates }] };
+    const event = { type: "RECEIPT", transferId, lots: lotsFor(lots, qty, Math.max(0, duplicates)) };
+    return { event, goods: [{ itemId: seen.itemId, qty, duplicates }] };
   },
-  // Colleagues may share a block, so units that still fit it are no duplicates.
-  async writeOff({ holdId, lines: [units], ifOpenQty = units.qty }, { blocks }) {
-    const [seen, now] = [lineOf(blocks?.[0], units), lineOf(await findDocument(`/holds/${holdId}`), units)];
-    const duplicates = now && units.qty > now.reserved ? ifOpenQty - now.reserved - (now.released - (seen?.released ?? 0)) : 0;
-    return { event: { type: "WASTE", blockId: holdId }, goods: [{ ...units, duplicates }] };
+  async writeOff(command, effects) {
+    const { duplicates } = await readBlock(command, effects);
+    return { event: { type: "WASTE", blockId: command.holdId }, goods: [{ ...command.lines[0], duplicates }] };
   },
 };
 
@@ -70,12 +80,32 @@ async function convertedShipment(command, store, { requests = [] }) {
     transferId: recordId("T"),
     itemId,
     qty: qty - shipped,
+    lots: shippedLots(command.lots, qty - shipped, shipped),
     fromStoreId: store,
     toStoreId,
     reference,
     occurredAt,
   };
   return { command: qty > shipped && rest, duplicated: shipped > 0 ? [itemId] : [], wasCancelled: qty > 0 && shipped === 0 };
+}
+
+/**
+ * The leader shrinks and ends a lot's block as its estimate changes, which is no conflict. What was found is written off all the same, from
+ * the block as far as that still has units.
+ * @type {(entry: Entry) => Promise<Conversion>}
+ */
+async function convertedLotTask({ id, store, body, effects = {} }) {
+  const [writeOff, { delta = 0 } = {}] = body.commands;
+  const { holdId, lines, reason, occurredAt } = writeOff;
+  const [[{ itemId, qty }], { duplicates, open }] = [lines, await readBlock(writeOff, effects)];
+  const found = qty - delta - Math.max(0, duplicates);
+  const event = { op: "storeEvent", storeId: store, type: "WASTE", occurredAt, reason, itemId, ...lotOf(writeOff) };
+  const commands = [
+    found > 0 && open > 0 && { ...event, eventId: `${id}-0`, blockId: holdId, qty: Math.min(found, open) },
+    found > open && { ...event, eventId: `${id}-1`, qty: found - open },
+    found < open && { op: "releaseBlock", holdId },
+  ];
+  return { command: commands.filter(Boolean), duplicated: duplicates > 0 ? [itemId] : [] };
 }
 
 /** @type {(command: any, eventId: string, entry: Entry) => Promise<Conversion>} */
@@ -120,8 +150,9 @@ export async function asFacts(entry, { code, detail }) {
   /** @type {any[]} */
   const entered = entry.body.commands;
   const parts = [];
+  if (entry.isLotTask) parts.push(await convertedLotTask(entry));
   // One read at a time, because a long delivery would take every connection.
-  for (const [at, command] of entered.entries()) parts.push(await converted(command, `${entry.id}-${at}`, entry));
+  else for (const [at, command] of entered.entries()) parts.push(await converted(command, `${entry.id}-${at}`, entry));
   const [commands, duplicated] = [parts.flatMap(({ command }) => command || []), parts.flatMap((part) => part.duplicated ?? [])];
   const facts = {
     entered: entry.body,

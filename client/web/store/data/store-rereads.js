@@ -1,7 +1,8 @@
 // @ts-check
 // Reads the parts of the copy whose changes the stream only signals: the transfers that are requested from the store, its record,
-// the stopped items that it has no row for, and the directory of stores.
+// the stopped items that it has no row for, the recalled lots, and the directory of stores.
 
+import { isKnownZone } from "../../shared/time-zone.js";
 import { list } from "./store-api.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { Backoff, isOnline, isTransient, request } from "./store-connection.js";
@@ -39,8 +40,10 @@ async function readRequests() {
 
 /** A chain's stop-sales add up over the years, so each call reads the new entries and only the oldest few of the known ones. */
 async function readStopped() {
-  /** @type {{ itemIds: string[] }} */
-  const { itemIds } = await request("/off-sale");
+  /** @type {{ itemIds: string[] } & Partial<typeof copy.recalls>} */
+  const { itemIds, lots = [], timeZone } = await request("/off-sale");
+  copy.recalls = { lots, timeZone: timeZone && isKnownZone(timeZone) ? timeZone : undefined };
+  changed("recalls");
   const listed = new Set(itemIds.filter((item) => !isFollowed(item)));
   const stopped = new Map([...copy.stopped].filter(([item]) => listed.has(item)).slice(ITEMS_PER_READ));
   const wanted = [...listed].filter((item) => !stopped.has(item));

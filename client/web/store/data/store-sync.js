@@ -5,6 +5,7 @@ import { errorText } from "../../shared/errors.js";
 import { RequestError } from "../../shared/transport.js";
 import { Backoff, isOnline, isOutage, setOnline } from "./store-connection.js";
 import { followCountList } from "./store-count-list.js";
+import { followDates } from "./store-dates.js";
 import { startRereads } from "./store-rereads.js";
 import { readStatus, setSyncState } from "./store-status.js";
 import { followStream, restartStream } from "./store-stream.js";
@@ -25,6 +26,7 @@ export async function startSync() {
   joinTabs();
   startRereads();
   followCountList();
+  followDates();
   const backoff = new Backoff();
   /** @param {boolean} isCurrent */
   function onProgress(isCurrent) {

@@ -23,6 +23,7 @@ import { copy } from "./store-copy.js";
  * @property {boolean} [isByLine] Whether it has one command for each of `items`, so that a refusal can name its lines.
  * @property {string} [order] The order that it prepares. Its refusal no longer matters if a later write `handsOver` that order.
  * @property {string} [handsOver]
+ * @property {boolean} [isLotTask] Whether it writes off what was found of a blocked lot, and releases the rest of the block.
  * @property {boolean} [isNotice] Whether it tells the centre about another write.
  */
 

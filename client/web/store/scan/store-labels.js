@@ -1,14 +1,18 @@
 // @ts-check
-// Finds the item and the quantity in a scan, as cluster/model/src/types/scans does. tests/data/barcodes.json holds both to the
+// Finds the item, the quantity and the lot in a scan, as cluster/model/src/types/scans does. tests/data/barcodes.json holds both to the
 // same results.
 
+import { canBeId } from "../../shared/ids.js";
 import { GROUP_SEPARATOR, codeKey, hasCheckDigit, inElements, inLink, withoutSymbology } from "../../shared/store-barcode.js";
 import { convert, isMeasure } from "../../shared/store-measures.js";
+import { isKnown, lotOf } from "../data/store-lots.js";
 
 /**
  * @typedef {import("../../shared/store-measures.js").Unit} Unit
  * @typedef {{ pattern: string, unit?: Unit | null }} ScaleLabel
- * @typedef {{ itemId: string, qty: number }} Match An item, and the units that one scan stands for. They are 0 if it has to be weighed.
+ * @typedef {import("../data/store-lots.js").Lot} Lot
+ * @typedef {{ itemId: string, qty: number, label?: Lot }} Match An item, the units that one scan stands for, and the lot on its label.
+ *   The units are 0 if it has to be weighed.
  * @typedef {{ codes: Map<string, Match>, isItem: (id: string) => boolean, unitOf: (id: string) => Unit | undefined,
  *   scaleLabels: ScaleLabel[] }} Index
  * @typedef {{ names: string[], measure?: { qty: number, unit: Unit }, pieces?: number, packs?: number, hasPrice?: boolean }} Reading
@@ -120,6 +124,41 @@ function readGs1(text) {
   const stated = GS1_MEASURES.filter(([id]) => /^[0-6]\d{6}$/.test(value(id)));
   const [measure] = stated.map(([id, name]) => ({ qty: Number(value(id).slice(1)), unit: { name, decimals: Number(value(id)[0]) } }));
   return { names: spellings(gtin ?? value("02")), measure, pieces: count("30"), packs, hasPrice: value("39") !== "" };
+}
+
+/** @param {string} code The cluster would refuse a whole receipt for a code that is not printable, or has space at either end. */
+export const isLotCode = (code) =>
+  canBeId(code) &&
+  code === code.trim() &&
+  !/[\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ufffd\p{Noncharacter_Code_Point}]/u.test(code);
+
+/** @param {string} [digits] `YYMMDD` in this century. The day `00` stands for the last of its month. */
+function gs1Date(digits = "") {
+  const [, year, month, day] = (/^(\d\d)(\d\d)(\d\d)$/.exec(digits) ?? []).map(Number);
+  const date = new Date(Date.UTC(2000 + year, day === 0 ? month : month - 1, day));
+  return date.getUTCMonth() === month - 1 ? date.toISOString().slice(0, 10) : undefined;
+}
+
+/** @type {(link: string, gtin: string, inQuery?: string) => string | undefined} */
+function lotInLink(link, gtin, inQuery) {
+  const path = link.slice(link.indexOf(gtin)).split(/[?#]/)[0].split("/");
+  const code = path.find((_, at) => at % 2 === 0 && ["10", "lot"].includes(path[at - 1])) ?? inQuery;
+  try {
+    return code?.replace(/(%[\da-f]{2})+/gi, (bytes) => decodeURIComponent(bytes));
+  } catch {
+    return undefined;
+  }
+}
+
+/** @type {(text: string) => Lot | undefined} The lot (application identifier 10) and the date (17, or else 15 or 16) on a GS1 label. */
+export function readLot(text) {
+  const data = withoutSymbology(text);
+  if (!readGs1(data)) return undefined;
+  const [fields, gtin] = [gs1Fields(data), inLink(data)];
+  const value = (/** @type {string} */ id) => fields.find((field) => field.startsWith(id))?.slice(id.length);
+  const code = (gtin ? lotInLink(data, gtin, value("10")) : value("10")) ?? "";
+  const lot = lotOf({ lot: isLotCode(code) ? code : null, expiresOn: ["17", "15", "16"].map((id) => gs1Date(value(id))).find(Boolean) });
+  return isKnown(lot) ? lot : undefined;
 }
 
 /** @type {(text: string, rule: ScaleLabel) => Reading | null} */

@@ -11,14 +11,15 @@ import { isKit, matchInCluster, matchInCopy } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy, redraw } from "../data/store-copy.js";
+import { rereadStopsSoon } from "../data/store-rereads.js";
 import { catchUp } from "../data/store-sync.js";
 import { text } from "../messages/messages-sheet.js";
 import { deliveryWithCode } from "../screens/store-deliveries.js";
 import { ordersWithCode } from "../screens/store-pick.js";
 import { requestWithCode } from "../screens/store-sending.js";
-import { address, navigate } from "../store-route.js";
-import { stopText } from "../store-warnings.js";
-import { scanIntoSheet } from "../tasks/store-sheet.js";
+import { address, navigate, openItem } from "../store-route.js";
+import { lotText, stopText } from "../store-warnings.js";
+import { scanIntoSheet, warnInSheet } from "../tasks/store-sheet.js";
 
 /**
  * `current` returns what is on screen. `showMatches` searches for a code that stands for nothing.
@@ -50,6 +51,8 @@ export function scanInto(screen, context, scan) {
   screen.scan?.(context, { ...scan, qty: unitsIn(scan) });
   if (warning && isKit(scan.itemId)) rejectScan(warning);
   else if (warning) beep("bad");
+  const offSale = lotText(scan.itemId, scan.label);
+  if (offSale && !warnInSheet(offSale)) rejectScan(offSale);
 }
 
 export class Scans {
@@ -122,9 +125,11 @@ export class Scans {
       else this.host.showMatches(code);
       return rejectScan(viewText.uncertainQuantity());
     }
+    // The stream does not signal a recall that blocks nothing in this store, or its end.
+    if (found?.label?.lot) rereadStopsSoon();
     if (found && screen.scan) return scanInto(screen, context, { ...found, at });
-    if (found && stopText(found.itemId)) beep("bad");
-    if (found) return navigate(address({ store: copy.store, item: found.itemId }), { scannedUnits: unitsIn(found) });
+    if (found && (stopText(found.itemId) || lotText(found.itemId, found.label))) beep("bad");
+    if (found) return openItem({ ...found, qty: unitsIn(found) });
     const record = recordWith(code);
     if (record) return navigate(address(record));
     if (revokedOrder) {

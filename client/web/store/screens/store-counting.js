@@ -13,7 +13,7 @@ import { stocktakeLines } from "../data/store-records.js";
 import { randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-counting.js";
 import { backLink, badge, button, card, emptyState, heading, linkButton, loading, moreButton, userText } from "../store-dom.js";
-import { address, navigate } from "../store-route.js";
+import { openItem } from "../store-route.js";
 import { stopWarning, withStop } from "../store-warnings.js";
 import { ownStatus, reportStatus } from "../tasks/store-counters.js";
 import { quantityPad, withScan } from "../tasks/store-quantity.js";
@@ -245,13 +245,13 @@ export const countingScreen = {
     return { itemId: tally.itemId, quantity, set: (next) => setQuantity(next, true), restore };
   },
 
-  scan(context, { itemId, qty, at }) {
-    const { store, stocktake: stocktakeId } = context.route;
+  scan(context, { itemId, qty, at, label }) {
+    const { stocktake: stocktakeId } = context.route;
     const stocktake = findStocktake(stocktakeId);
     if (!stocktake || !mayCount(context)) {
       // Whoever is still counting must notice that a colleague has posted the stocktake.
       if (current) rejectScan(text.hasEnded({ name: nameOf(itemId) }));
-      return navigate(address({ store, item: itemId }), { scannedUnits: qty });
+      return openItem({ itemId, qty, label });
     }
     const problem = rejection(stocktake, itemId);
     if (problem) {

@@ -28,7 +28,7 @@ import {
   notice,
   userText,
 } from "../store-dom.js";
-import { address, navigate, scannedUnits } from "../store-route.js";
+import { openItem, scannedUnits } from "../store-route.js";
 import { stopBadge } from "../store-warnings.js";
 import { deliveryId, endDelivery, receiveGoods, receiveUnannounced, sender, senderId } from "../tasks/store-receipts.js";
 
@@ -141,14 +141,13 @@ export const receiveScreen = {
 export const deliveryScreen = {
   scan({ caller, route }, scan) {
     const [lines = [], other] = deliveriesAt(route);
-    if (lines.length === 0 || !hasRole(caller, "floor"))
-      return navigate(address({ store: route.store, item: scan.itemId }), { scannedUnits: scan.qty });
+    if (lines.length === 0 || !hasRole(caller, "floor")) return openItem(scan);
     if (other) return rejectScan(text.chooseSender());
     const line = lines.find(({ itemId }) => itemId === scan.itemId);
     if (!line && isKit(scan.itemId)) return rejectScan(text.isKit({ name: nameOf(scan.itemId) }));
     beep(line ? "good" : "bad");
-    if (line) receiveGoods(line, { scanned: scan.qty, savesOnNextItem: true });
-    else receiveUnannounced(scan.itemId, scan.qty, route.delivery);
+    if (line) receiveGoods(line, { scanned: scan.qty, label: scan.label, savesOnNextItem: true });
+    else receiveUnannounced(scan.itemId, scan.qty, route.delivery, scan.label);
   },
 
   render({ caller, route }) {

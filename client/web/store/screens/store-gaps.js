@@ -11,7 +11,7 @@ import { copy } from "../data/store-copy.js";
 import { stopOf } from "../data/store-stops.js";
 import { text } from "../messages/messages-shelves.js";
 import { actions, backLink, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice } from "../store-dom.js";
-import { address, navigate } from "../store-route.js";
+import { openItem } from "../store-route.js";
 import { stopWarning, withStop } from "../store-warnings.js";
 import { addGap, gaps, mayBeRefilled, setGap } from "../tasks/store-gap-list.js";
 import { enterRemainder, remainderOf, saveRemainder } from "../tasks/store-remainder.js";
@@ -60,8 +60,8 @@ function gapCard(gap) {
 
 /** @type {import("../store-route.js").Screen} */
 export const gapsScreen = {
-  scan({ caller, route: { store } }, { itemId, qty }) {
-    if (!hasRole(caller, "floor")) return navigate(address({ store, item: itemId }), { scannedUnits: qty });
+  scan({ caller }, { itemId, qty, label }) {
+    if (!hasRole(caller, "floor")) return openItem({ itemId, qty, label });
     const name = nameOf(itemId);
     if (isKit(itemId)) return rejectScan(text.isKit({ name }));
     if (!copy.rows.has(itemId)) return rejectScan(withStop(itemId, text.notCarried({ name })));

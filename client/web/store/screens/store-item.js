@@ -9,19 +9,23 @@ import { hasRole, listHistory, stockElsewhere } from "../data/store-api.js";
 import { isKit, nameOf, readItem } from "../data/store-catalog.js";
 import { isOnline } from "../data/store-connection.js";
 import { copy, entryOf, redraw } from "../data/store-copy.js";
+import { hasDates, readLots } from "../data/store-dates.js";
 import { storeName } from "../data/store-directory.js";
 import { waiting } from "../data/store-outbox.js";
 import { blocks, transfers } from "../data/store-records.js";
 import { stopOf } from "../data/store-stops.js";
 import { reservedForRequests } from "../data/store-unsent.js";
+import { text as lotTexts } from "../messages/messages-shelf-life.js";
 import { text } from "../messages/messages-stock.js";
 import { actions, button, card, emptyState, icon, itemLink, itemName, loading, moreButton, notice, userText } from "../store-dom.js";
-import { address, scannedUnits } from "../store-route.js";
-import { stopWarning } from "../store-warnings.js";
+import { address, scannedLabel, scannedUnits } from "../store-route.js";
+import { lotName, lotWarning, stopWarning } from "../store-warnings.js";
+import { checkDates } from "../tasks/store-lot-checks.js";
 import { recordWaste, returnToSupplier, sendGoods } from "../tasks/store-outgoing.js";
 import { receiveUnannounced } from "../tasks/store-receipts.js";
 import { takeBack } from "../tasks/store-returns.js";
 import { blockGoods, countShelf } from "../tasks/store-tasks.js";
+import { lotsCard } from "./store-date-list.js";
 import { transferCard } from "./store-deliveries.js";
 import { blockCards, stockBadge } from "./store-lists.js";
 import { movementList } from "./store-movements.js";
@@ -53,7 +57,9 @@ export const itemScreen = {
     const [history] = await Promise.all([listHistory(store, item, shown), readItem(item)]);
     mine.history = history;
     redraw();
-    if (copy.rows.has(item)) mine.elsewhere = await stockElsewhere(caller, store, item);
+    if (!copy.rows.has(item)) return;
+    const hasLots = hasDates(item) || copy.dates.lots.has(item) || history.items.some(({ lots }) => lots);
+    [mine.elsewhere] = await Promise.all([stockElsewhere(caller, store, item), hasLots && readLots(item)]);
   },
 
   render(context) {
@@ -79,7 +85,8 @@ export const itemScreen = {
     const unsentNote =
       unsent.length > 0 &&
       notice(...around((changes) => text.unsent({ changes }), userText(unsent.map(({ summary }) => summary).join("; "))));
-    if (!row) return [back, title, stopWarning(itemId), unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
+    const top = [back, title, stopWarning(itemId), labelNote(itemId)];
+    if (!row) return [...top, unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
 
     const blocked = blocks().flatMap((block) => blockCards(context, block));
     const incoming = transfers().filter((transfer) => transfer.itemId === itemId);
@@ -101,6 +108,7 @@ export const itemScreen = {
         balance(row),
       ),
       group("blocks", text.blocked(), blocked),
+      lotsCard(itemId),
       group(
         "incoming",
         text.onItsWay(),
@@ -109,9 +117,16 @@ export const itemScreen = {
       elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere, route.item) : null,
     ];
     const right = card("history", text.history(), history ? movements : loading(), history ? moreButton(route, history) : null);
-    return [back, title, stopWarning(itemId), h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
+    return [...top, h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
   },
 };
+
+/** @param {string} item Shows the lot on the label that opened its screen. */
+function labelNote(item) {
+  const label = scannedLabel();
+  if (!label) return null;
+  return lotWarning(item, label) ?? h("p", { class: "s-hint", "data-key": "lot" }, userText(lotTexts.scanned({ lot: lotName(label) })));
+}
 
 /** @type {(label: string, action: string, onClick: () => void) => HTMLElement} */
 const task = (label, action, onClick) => button(label, onClick, { class: "s-secondary", "data-action": action, "data-key": action });
@@ -134,6 +149,7 @@ function tasks({ route }, row) {
     task(text.sendAway(), "transfer", () => sendGoods(row, qty)),
     task(text.block(), "block", () => blockGoods(row, qty)),
     task(text.returnToSupplier(), "to-supplier", () => returnToSupplier(row, qty)),
+    task(lotTexts.checkTitle(), "check-dates", () => checkDates(row.itemId, scannedLabel())),
   );
 }
 

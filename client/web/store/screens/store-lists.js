@@ -7,12 +7,15 @@ import { amount, times } from "../data/store-amounts.js";
 import { hasRole, openLines } from "../data/store-api.js";
 import { catalogMatches, matcher, nameOf, searchCatalog } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
+import { awaitsTask, lotBlocks, taskOf } from "../data/store-dates.js";
 import { blocks, transfers } from "../data/store-records.js";
 import { stopOf } from "../data/store-stops.js";
+import { text as lotTexts } from "../messages/messages-shelf-life.js";
 import { text } from "../messages/messages-stock.js";
 import { actions, badge, button, emptyState, heading, itemLink, itemName, loading, moreButton, userText } from "../store-dom.js";
 import { address } from "../store-route.js";
-import { stopBadge } from "../store-warnings.js";
+import { lotName, stopBadge, taskStatus } from "../store-warnings.js";
+import { clearLot } from "../tasks/store-lot-checks.js";
 import { sendBlock } from "../tasks/store-outgoing.js";
 import { endBlock } from "../tasks/store-tasks.js";
 
@@ -130,7 +133,8 @@ export const stockScreen = {
 };
 
 /**
- * One card for each of the block's lines in this store, or only for the open item's.
+ * One card for each of the block's lines in this store, or only for the open item's. A lot's block has no button to release it, because
+ * its release says that none of the lot is left on the shelves.
  * @type {(context: Context, block: import("../data/store-api.js").Block) => HTMLElement[]}
  */
 export function blockCards({ caller, route }, block) {
@@ -145,13 +149,24 @@ export function blockCards({ caller, route }, block) {
       "data-action": "send",
       "aria-label": text.sendItem({ name }),
     });
+    const [task, supplier] = [taskOf(block), action(text.toSupplier(), "supplier")];
+    const clear =
+      task &&
+      button(lotTexts.taskTitle(), () => clearLot(block, task), {
+        "data-action": "clear-lot",
+        "aria-label": `${lotTexts.taskTitle()}: ${name}`,
+      });
+    const buttons = clear
+      ? [actions(clear), task.isRecall && actions(supplier, send)]
+      : [actions(!awaitsTask(block) && action(text.release(), "release"), action(text.writeOff(), "write-off"), supplier, send)];
     return h(
       "li",
       { class: "s-card", "data-key": `${block.holdId}/${line.itemId}` },
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
-      h("small", {}, userText(reasonText(block.reason))),
-      hasRole(caller, "floor") &&
-        actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), action(text.toSupplier(), "supplier"), send),
+      task && h("p", { class: "s-lot-name" }, badge(lotTexts[taskStatus(task)](), task.isRecall ? "bad" : "warn"), userText(lotName(task))),
+      task ? task.reason && h("small", {}, userText(task.reason)) : h("small", {}, userText(reasonText(block.reason))),
+      awaitsTask(block) && h("small", {}, lotTexts.taskPending()),
+      hasRole(caller, "floor") && buttons,
     );
   });
 }
@@ -160,7 +175,7 @@ export function blockCards({ caller, route }, block) {
 export const blockedScreen = {
   render(context) {
     const title = heading(text.blockedGoods(), text.notForSale());
-    const [all, { shown }] = [blocks(), context.route];
+    const [all, { shown }] = [[...lotBlocks(), ...blocks().filter((block) => !taskOf(block))], context.route];
     if (all.length === 0) return [title, copy.lists.blocks ? emptyState(text.nothingBlocked(), text.howToBlock()) : loading()];
     return [
       title,

@@ -9,6 +9,7 @@ import { WEIGHED, reasonText } from "../../shared/store-reasons.js";
 import { readBacklog, recentMovements } from "../data/store-activity.js";
 import { amount, signed } from "../data/store-amounts.js";
 import { badge, button, emptyState, heading, itemLink, loading, userText } from "../store-dom.js";
+import { lotName } from "../store-warnings.js";
 import { undoMovement } from "../tasks/store-reversal.js";
 
 /** @typedef {import("../data/store-api.js").Movement} Movement */
@@ -20,13 +21,14 @@ const LATE_MS = 60_000;
  * When a movement occurred, who made it, and why.
  * @param {Movement} movement
  */
-function byline({ kind, at, occurredAt = at, actor, staff, reason, reasonCode, alreadyCounted, reference }) {
+function byline({ kind, at, occurredAt = at, actor, staff, reason, reasonCode, alreadyCounted, reference, itemId, lots = [] }) {
   const name = staff ?? actor;
   const isExplainedByLabel = alreadyCounted || reasonCode === "MATCHED" || (kind === "COMMITTED" && reason === WEIGHED);
   const details = [
     staff && actor ? text.byStaff({ staff, device: actor }) : name && text.by({ name }),
     reason && !isExplainedByLabel && reasonText(reason),
     reference,
+    lots.map((lot) => (lots.length > 1 ? `${lotName(lot)}: ${amount(lot.qty, itemId)}` : lotName(lot))).join("; "),
     Date.parse(at) - Date.parse(occurredAt) > LATE_MS && text.booked({ time: dateTime(at) }),
   ];
   return h(
@@ -92,7 +94,9 @@ export function movementList(movements, { store, mayUndo }) {
       ),
     );
   }
-  return h("ul", { class: "s-rows s-movements" }, movements.map(entry));
+  // The cluster's own notes about lots say nothing that staff could use.
+  const shown = movements.filter(({ reasonCode, lots }) => reasonCode !== "LOTS" || lots);
+  return h("ul", { class: "s-rows s-movements" }, shown.map(entry));
 }
 
 /** @type {import("../store-route.js").Screen} */

@@ -32,8 +32,8 @@ import {
   notice,
   userText,
 } from "../store-dom.js";
-import { address, navigate } from "../store-route.js";
-import { orderWarnings, stopBadge, stopText } from "../store-warnings.js";
+import { openItem } from "../store-route.js";
+import { lotText, orderWarnings, stopBadge, stopText } from "../store-warnings.js";
 import { forgetPickChecks, pickCheck } from "../tasks/store-pick-check.js";
 import {
   findOrder,
@@ -302,13 +302,13 @@ export const orderScreen = {
   scan({ caller, route }, scan) {
     const { itemId, qty } = scan;
     const order = findOrder(route.order);
-    if (!order || !mayPick(caller)) return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
+    if (!order || !mayPick(caller)) return openItem(scan);
     const [lines, name] = [openLines(order, route.store), nameOf(itemId)];
     const original = lines.find((line) => line.itemId === replaced && line.itemId !== itemId && picked(order, line) < line.reserved);
     const line = lines.find((other) => other.itemId === itemId);
     const before = line && entered(order, line);
     replace("");
-    const stopped = stopText(itemId);
+    const stopped = stopText(itemId) ?? lotText(itemId, scan.label);
     if (stopped) return rejectScan(stopped);
     if (isKit(itemId)) return rejectScan(text.isKit({ name }));
     if (original) return copy.rows.has(itemId) ? substitute(caller, order, original, scan) : rejectScan(text.notCarried({ name }));

@@ -26,10 +26,21 @@ import {
   moreButton,
   userText,
 } from "../store-dom.js";
-import { address, navigate } from "../store-route.js";
+import { address, openItem } from "../store-route.js";
 import { stopBadge, stopWarning, withStop } from "../store-warnings.js";
 import { quantityPad, withScan } from "../tasks/store-quantity.js";
-import { byItem, documentId, documentName, documents, requestedOf, setPacked, shipNothing, shipRequest } from "../tasks/store-requests.js";
+import {
+  byItem,
+  documentId,
+  documentName,
+  documents,
+  isNextLot,
+  markLot,
+  requestedOf,
+  setPacked,
+  shipNothing,
+  shipRequest,
+} from "../tasks/store-requests.js";
 
 /**
  * @typedef {import("../data/store-api.js").TransferRequest} TransferRequest
@@ -168,6 +179,7 @@ function itemCard(same, mayPick) {
   const progress = text.progress({ have: amount(have, itemId), wanted: amount(wanted, itemId) });
   /** @param {number} total */
   function finish(total) {
+    markLot(same, have);
     setPacked(same, total);
     deselect();
   }
@@ -175,7 +187,7 @@ function itemCard(same, mayPick) {
   const control = (face, action, label, onClick) =>
     button(face, onClick, { class: "s-secondary", "data-action": action, "aria-label": label });
   const controls = actions(
-    control(text.enter(), "enter", text.enterFor({ name }), () => pick(same, suggested(have))),
+    control(text.enter(), "enter", text.enterFor({ name }), () => pick(same, suggested(have)) && markLot(same, have)),
     have < wanted && control(text.all(), "pick-all", text.pickAll({ name }), () => finish(wanted)),
   );
   const pad = quantity && quantityPad(itemId, quantity, { onChange: (next) => pick(same, next), onRemove: () => finish(0) });
@@ -197,15 +209,18 @@ function itemCard(same, mayPick) {
 export const requestScreen = {
   deselect,
 
-  scan(context, { itemId, qty }) {
-    if (openLines(context).length === 0 || !hasRole(context.caller, "floor"))
-      return navigate(address({ store: copy.store, item: itemId }), { scannedUnits: qty });
+  scan(context, scan) {
+    const { itemId, qty, label } = scan;
+    if (openLines(context).length === 0 || !hasRole(context.caller, "floor")) return openItem(scan);
     const same = linesOf(context, itemId);
     const before = entered(same) ?? withCount(NOTHING, packedOf(same));
     // A number that is keyed after a rejected scan must not go to the item before it.
     deselect();
     if (same.length === 0) return rejectScan(withStop(itemId, (isKit(itemId) ? text.isKit : text.notRequested)({ name: nameOf(itemId) })));
-    if (!pick(same, withScan(before.source === "suggested" ? withCount(before, totalOf(before)) : before, { itemId, qty }))) return;
+    // Another lot starts another term, so that a number which is keyed next counts only its units.
+    const isNextTerm = before.source === "suggested" || isNextLot(same, label);
+    if (!pick(same, withScan(isNextTerm ? withCount(before, before.last.count) : before, { itemId, qty }))) return;
+    markLot(same, totalOf(before), label);
     beep("good");
     requestAnimationFrame(() =>
       document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" }),

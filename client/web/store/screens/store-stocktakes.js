@@ -42,6 +42,7 @@ import {
   stocktakeName,
   total,
 } from "../tasks/store-stocktaking.js";
+import { datesButton } from "./store-date-list.js";
 import { gapsButton } from "./store-gaps.js";
 import { todayButton } from "./store-today.js";
 
@@ -103,7 +104,7 @@ export const countedText = ({ stocktakeId, countedItems }) =>
 /** @type {import("../store-route.js").Screen} */
 export const stocktakesScreen = {
   render({ caller, route: { store, shown }, route }) {
-    const today = hasRole(caller, "floor") && actions(todayButton());
+    const today = hasRole(caller, "floor") && actions(todayButton(), datesButton());
     const mayCount = hasRole(caller, "floor");
     /** @param {Stocktake} stocktake */
     function entry(stocktake) {

@@ -15,7 +15,7 @@ import { isOfToday, readCountList, readMissedCounts, todaysCounts } from "../dat
 import { onHandWithUnsent } from "../data/store-unsent.js";
 import { text } from "../messages/messages-today.js";
 import { backLink, badge, button, emptyState, heading, itemName, linkButton, loading, moreButton, notice, userText } from "../store-dom.js";
-import { address, navigate } from "../store-route.js";
+import { openItem } from "../store-route.js";
 import { countShelf } from "../tasks/store-tasks.js";
 
 /** Whether the list has been asked for since the screen was opened. It must not change while somebody looks for its first item. */
@@ -83,8 +83,8 @@ export const todayScreen = {
     isRead = true;
   },
 
-  scan({ caller, route: { store } }, { itemId, qty, isByName }) {
-    if (!hasRole(caller, "floor")) navigate(address({ store, item: itemId }), { scannedUnits: qty });
+  scan({ caller }, { itemId, qty, label, isByName }) {
+    if (!hasRole(caller, "floor")) openItem({ itemId, qty, label });
     else if (todaysCounts()?.some((row) => row.itemId === itemId)) countItem(itemId, isByName ? undefined : qty);
     else rejectScan(text.notListed({ name: nameOf(itemId) }));
   },

@@ -4,12 +4,18 @@
 import { isLargeCorrection } from "../../shared/differences.js";
 import { h } from "../../shared/elements.js";
 import { byteLength } from "../../shared/ids.js";
-import { NOTHING, recorded, suggested, totalOf, withCount } from "../../shared/quantity.js";
+import { NOTHING, recorded, suggested, totalOf, withCount, withWeight } from "../../shared/quantity.js";
 import { amount, decimalsOf, signed, toDecimal, toWhole, unitOf } from "../data/store-amounts.js";
 import { text } from "../messages/messages-sheet.js";
 import { button, patch } from "../store-dom.js";
 import { isScanSaved } from "../store-route.js";
 import { keyedAs, rangeText, runningTotal, withScan } from "./store-quantity.js";
+
+/**
+ * @typedef {import("../data/store-lots.js").Lot} Lot
+ * @typedef {(label: Lot, before: number) => boolean} OnLabel Is given a scan's lot and the units found before it, and tells whether the
+ *   lot differs from the last one.
+ */
 
 /** Barcodes have eight digits or more, so none of them passes as a quantity. */
 const MAX_TYPED_QUANTITY = 9_999_999;
@@ -29,7 +35,8 @@ export class InvalidInput extends Error {
 /**
  * What a sheet needs of its quantity fields. `scan` throws `InvalidInput`. `checkpoint` returns a function that undoes any later typing.
  * A field that `isTally` has no likely value, so it needs more scans or a number.
- * @type {WeakMap<HTMLInputElement, { item: string, isTally: boolean, scan: (qty: number) => void, checkpoint: () => () => void }>}
+ * @type {WeakMap<HTMLInputElement, { item: string, isTally: boolean, scan: (qty: number, label?: Lot) => void,
+ *   checkpoint: () => () => void }>}
  */
 export const quantityInputs = new WeakMap();
 
@@ -68,10 +75,14 @@ export function quantityField(item, { name, label, hint, before, scanned, value,
   }
   /** @param {import("../../shared/quantity.js").Quantity} next A zero that nobody has entered must not be saved. */
   const showUnlessZero = (next) => show(next, next.last.count === 0 ? "" : undefined);
-  /** @param {number} qty */
-  function scan(qty) {
+  /** @type {OnLabel} */
+  let startsLot = () => false;
+  /** @type {(qty: number, lot?: Lot) => void} */
+  function scan(qty, lot) {
     if (input.value.trim() !== "" && typed() === null) throw invalid();
-    showUnlessZero(withScan(quantity, { itemId: item, qty }));
+    // Another lot starts another term, so that a number which is keyed next counts only its units.
+    const isNextTerm = lot && startsLot(lot, totalOf(withWeight(quantity, 0))) && quantity.source === "scanned";
+    showUnlessZero(withScan(isNextTerm ? withCount(quantity, quantity.last.count) : quantity, { itemId: item, qty }));
   }
   function peek() {
     const qty = totalOf(quantity);
@@ -117,7 +128,8 @@ export function quantityField(item, { name, label, hint, before, scanned, value,
     total,
   );
   const suggest = (/** @type {number} */ qty) => show(suggested(qty));
-  return { element, input, read, peek, suggest, set: (/** @type {number} */ qty) => show(recorded(qty)) };
+  const onLabel = (/** @type {OnLabel} */ listener) => void (startsLot = listener);
+  return { element, input, read, peek, suggest, onLabel, set: (/** @type {number} */ qty) => show(recorded(qty)) };
 }
 
 /**

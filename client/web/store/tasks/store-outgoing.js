@@ -7,11 +7,13 @@ import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { copy } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
+import { lotOf, shippedLots } from "../data/store-lots.js";
 import { batch, dated, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { destinationField } from "./store-destination.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { lotsField } from "./store-lot-fields.js";
 import { noteDateField } from "./store-note-date.js";
 import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
@@ -27,9 +29,13 @@ const SHIPMENT_REFUSALS = {
   insufficient_stock: text.fewerToSend(),
 };
 
+/** @type {(row: Row, lots: ReturnType<typeof lotsField>, members: object) => ReturnType<typeof batch>} An adjustment names one lot. */
+const removal = ({ storeId, itemId }, lots, members) =>
+  batch(...lots.read().map((part) => ({ op: "adjust", storeId, itemId, delta: -part.qty, ...lotOf(part), ...members })));
+
 /** @type {(row: Row, scanned?: number) => void} */
 export function recordWaste(row, scanned) {
-  const { storeId, itemId } = row;
+  const { itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const choices = [REASONS.DAMAGED, REASONS.OUT_OF_DATE, REASONS.STORE_USE].map(reasonText);
@@ -41,16 +47,17 @@ export function recordWaste(row, scanned) {
       maxBytes: MAX_WASTE_REASON_BYTES,
       ifEmpty: text.whyWaste(),
     });
+    const lots = lotsField(itemId, qty);
     const date = noteDateField();
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), reason: wasteReason(reason.read()), ...dated(date.read()) }),
+      ...removal(row, lots, { reason: wasteReason(reason.read()), ...dated(date.read()) }),
       summary: date.mark(text.wasted({ goods: units(qty.read(), itemId) })),
       items: [itemId],
     });
     const ask = questionAbout(itemId);
     return {
-      body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, preview.element, date.element],
+      body: [row.blocked > 0 && notice(text.useWriteOff()), qty.element, reason.element, lots.element, preview.element, date.element],
       onInput: date.withPreview(preview),
       question: () => ask({ kind: "loss", qty: qty.read(), occurredAt: date.read() }),
       write,
@@ -62,14 +69,15 @@ export function recordWaste(row, scanned) {
 
 /** @type {(row: Row, scanned?: number) => void} */
 export function returnToSupplier(row, scanned) {
-  const { storeId, itemId } = row;
+  const { itemId } = row;
   function form() {
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const details = supplierReturnFields();
+    const lots = lotsField(itemId, qty);
     const date = noteDateField();
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ op: "adjust", storeId, itemId, delta: -qty.read(), ...details.read(), ...dated(date.read()) }),
+      ...removal(row, lots, { ...details.read(), ...dated(date.read()) }),
       summary: date.mark(text.returnedToSupplier({ goods: units(qty.read(), itemId) })),
       items: [itemId],
     });
@@ -80,6 +88,7 @@ export function returnToSupplier(row, scanned) {
         row.blocked > 0 && notice(text.useBlockReturn()),
         qty.element,
         ...details.elements,
+        lots.element,
         preview.element,
         date.element,
       ],
@@ -110,9 +119,14 @@ export function sendGoods(row, scanned) {
     const to = destinationField();
     const qty = quantityField(itemId, { name: "qty", label: text.quantity(), scanned, value: 1, min: 1 });
     const reference = textField({ name: "reference", label: text.parcel() });
+    const lots = lotsField(itemId, qty);
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({
-      ...batch({ ...transferCommand(itemId, qty.read(), to.read()), reference: reference.read() || undefined }),
+      ...batch({
+        ...transferCommand(itemId, qty.read(), to.read()),
+        reference: reference.read() || undefined,
+        lots: shippedLots(lots.read(), qty.read()),
+      }),
       summary: text.sent({ goods: units(qty.read(), itemId), store: storeName(to.read()) }),
       items: [itemId],
       refusals: SHIPMENT_REFUSALS,
@@ -122,7 +136,7 @@ export function sendGoods(row, scanned) {
     const question = async () =>
       [await to.question(), ask({ kind: "shipment", qty: qty.read(), reference: reference.read() })].filter(Boolean).join(" ") || null;
     return {
-      body: [qty.element, to.element, reference.element, preview.element],
+      body: [qty.element, to.element, reference.element, lots.element, preview.element],
       onInput: preview.update,
       question,
       write,

@@ -5,18 +5,22 @@ import { h } from "../../shared/elements.js";
 import { around } from "../../shared/locale.js";
 import { REASONS } from "../../shared/store-reasons.js";
 import { amount, times, totalAmount } from "../data/store-amounts.js";
-import { nameOf, units } from "../data/store-catalog.js";
+import { matchInCopy, nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
+import { hasDates } from "../data/store-dates.js";
 import { storeName } from "../data/store-directory.js";
+import { isKnown, isSameLot, lotsFor, unitsIn } from "../data/store-lots.js";
 import { waiting } from "../data/store-outbox.js";
 import { transfers } from "../data/store-records.js";
 import { allocate, othersOnly, withReport } from "../data/store-reports.js";
 import { batch, BY_STAFF, dated, randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-receipts.js";
+import { text as lotTexts } from "../messages/messages-shelf-life.js";
 import { button, itemName, notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview, textField } from "./store-fields.js";
+import { lotInputs, lotsField } from "./store-lot-fields.js";
 import { noteDateField } from "./store-note-date.js";
 import { questionAbout } from "./store-questions.js";
 import { othersText, sameGoodsField } from "./store-same-goods.js";
@@ -24,7 +28,9 @@ import { openSheet } from "./store-sheet.js";
 import { newBlock } from "./store-tasks.js";
 
 /** @typedef {import("../data/store-api.js").Transfer} Transfer */
-/** @typedef {import("../data/store-reports.js").Arrival} Arrival */
+/** @typedef {import("../data/store-lots.js").Lot} Lot */
+/** @typedef {import("../data/store-lots.js").LotUnits} LotUnits */
+/** @typedef {import("../data/store-reports.js").Arrival & { lots?: LotUnits[] }} Arrival */
 
 /** "Receive all" reads the histories of this many of its items. */
 const MAX_HISTORIES = 20;
@@ -42,11 +48,21 @@ export const deliveryId = (transfer) =>
 /** @param {Transfer[]} lines */
 const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
 
+/** @param {Transfer} line A transfer between stores carries its lots. */
+const needsDate = ({ fromStoreId, itemId }) => !fromStoreId && hasDates(itemId);
+
+/** @type {(arrivals: Arrival[], lots: LotUnits[]) => Arrival[]} Gives the lots to the lines in order. */
+function withLots(arrivals, lots) {
+  const parts = arrivals.map(({ paired, added }) => ({ qty: paired + added }));
+  return arrivals.map((arrival, at) => ({ ...arrival, lots: lotsFor(lots, parts[at].qty, unitsIn(parts.slice(0, at))) }));
+}
+
 /** @type {(arrival: Arrival, occurredAt?: string) => object} */
-const receipt = ({ line, paired, added }, occurredAt) => ({
+const receipt = ({ line, paired, added, lots }, occurredAt) => ({
   op: "receiveTransfer",
   transferId: line.transferId,
   qty: paired + added,
+  lots,
   allowExcess: added > line.inTransit || undefined,
   ifOpenQty: line.inTransit + othersOnly(line),
   ...BY_STAFF,
@@ -80,13 +96,16 @@ export const damagedField = (item) =>
   quantityField(item, { name: "damaged", label: text.damagedLabel(), hint: text.damagedHint(), value: 0, min: 0 });
 
 /**
- * @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) =>
+ * The block has a lot only if all of the goods are of one.
+ * @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string, lots: LotUnits[]) =>
  *   (ReturnType<typeof newBlock> & { qty: number, text: string }) | null}
  */
-export function readDamage(field, item, arrived, reason) {
+export function readDamage(field, item, arrived, reason, lots) {
   const qty = field.read();
   if (qty > arrived) throw new InvalidInput(text.tooManyDamaged({ qty: amount(arrived, item) }), field.input);
-  return qty > 0 ? { ...newBlock(item, qty, reason), qty, text: text.damaged({ qty: amount(qty, item) }) } : null;
+  return qty > 0
+    ? { ...newBlock(item, qty, reason, lots.length === 1 ? lots[0] : {}), qty, text: text.damaged({ qty: amount(qty, item) }) }
+    : null;
 }
 
 /**
@@ -113,9 +132,9 @@ function bookArrival(arrival, isClosed, timeOf) {
 
 /**
  * Receives the item of `transfer`, on all the lines that its delivery has of it.
- * @type {(transfer: Transfer, options?: { scanned?: number, savesOnNextItem?: boolean }) => void}
+ * @type {(transfer: Transfer, options?: { scanned?: number, label?: Lot, savesOnNextItem?: boolean }) => void}
  */
-export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
+export function receiveGoods(transfer, { scanned, label, savesOnNextItem } = {}) {
   const { itemId } = transfer;
   const others = transfers().filter(
     (line) => line.transferId !== transfer.transferId && line.itemId === itemId && deliveryId(line) === deliveryId(transfer),
@@ -146,6 +165,7 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       class: "s-secondary",
       "data-action": "all-expected",
     });
+    const lots = lotsField(itemId, qty, { label, isAsked: needsDate(transfer), isOffered: true });
     const damaged = damagedField(itemId);
     const close = checkboxField("close", text.closeRest());
     const excessNote = notice();
@@ -163,8 +183,8 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       const known = arrived > 0 ? Math.min(arrived, same.read()) : 0;
       const missing = close.input.checked ? Math.max(0, -excess()) : 0;
       if (arrived === 0 && missing === 0) throw new InvalidInput(text.enterArrived(), qty.input);
-      const damage = readDamage(damaged, itemId, arrived, REASONS.DAMAGED_ON_DELIVERY);
-      const filled = allocate(latest(lines), arrived, known > 0)
+      const damage = readDamage(damaged, itemId, arrived, REASONS.DAMAGED_ON_DELIVERY, lots.read());
+      const filled = withLots(allocate(latest(lines), arrived, known > 0), lots.read())
         .map((arrival) => bookArrival(arrival, missing > 0, date.read))
         .filter(({ commands }) => commands.some(Boolean));
       const remarks = [
@@ -202,12 +222,45 @@ export function receiveGoods(transfer, { scanned, savesOnNextItem } = {}) {
       scanned !== undefined && all,
       close.element,
       excessNote,
+      lots.element,
       blocked < lines.length && damaged.element,
       date.element,
     ];
     return { body, onInput, question, write, savesOnNextItem, saved: date.saved, done: date.done };
   }
   openSheet({ title: text.receiveTitle(), subject: nameOf(itemId), submit: text.receive(), form });
+}
+
+/**
+ * One date for each item of a delivery that has had one, or whose label is scanned.
+ * @param {Transfer[]} lines
+ */
+function deliveryDates(lines) {
+  /** @type {Map<string, ReturnType<typeof lotInputs>>} */
+  const fields = new Map();
+  const element = h("div", { class: "s-stack s-lots", hidden: true }, h("small", {}, lotTexts.canSkip()));
+  /** @param {string} item */
+  function add(item) {
+    const inputs = lotInputs(item, `lot-${fields.size}`);
+    element.append(
+      h("div", { class: "s-group", role: "group", "aria-label": nameOf(item) }, h("strong", {}, itemName(item)), inputs.element),
+    );
+    element.hidden = false;
+    fields.set(item, inputs);
+    return inputs;
+  }
+  /** @param {string} code */
+  function onCode(code) {
+    const { itemId, label } = matchInCopy(code) ?? {};
+    if (!itemId || !label || !lines.some((line) => line.itemId === itemId)) return false;
+    const inputs = fields.get(itemId) ?? add(itemId);
+    if (isKnown(inputs.peek()) && !isSameLot(inputs.peek(), label)) throw new InvalidInput(lotTexts.severalLots({ name: nameOf(itemId) }));
+    inputs.set(label);
+    inputs.element.scrollIntoView({ block: "nearest" });
+    return true;
+  }
+  for (const { itemId } of lines.filter(needsDate)) if (!fields.has(itemId)) add(itemId);
+  return { element, onCode, lotsOf: (/** @type {Transfer} */ line) => [{ ...fields.get(line.itemId)?.read(), qty: line.inTransit }] };
 }
 
 /**
@@ -223,6 +276,7 @@ export function endDelivery(reference, lines, ending) {
       "rest",
       text.restArrived({ goods: short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ") }),
     );
+    const dates = deliveryDates(isReceived ? lines : []);
     const isDatable = isReceived || Boolean(lines[0].fromStoreId);
     const date = noteDateField(isDatable ? deliveryId(lines[0]) : undefined);
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
@@ -245,7 +299,7 @@ export function endDelivery(reference, lines, ending) {
     }
     function write() {
       if (chosen().length === 0) throw new InvalidInput(text.onlyShortLeft(), rest.input);
-      const arrivals = chosen().flatMap((line) => allocate([line], isReceived ? line.inTransit : 0, false));
+      const arrivals = chosen().flatMap((line) => withLots(allocate([line], isReceived ? line.inTransit : 0, false), dates.lotsOf(line)));
       const ended = arrivals.map((arrival) => bookArrival(arrival, !isReceived, date.read));
       return {
         ...batch(...ended.flatMap(({ commands }) => commands)),
@@ -266,10 +320,11 @@ export function endDelivery(reference, lines, ending) {
       list,
       ...short.filter(othersOnly).map((line) => notice(othersText([line]))),
       short.length > 0 && rest.element,
+      dates.element,
       isDatable && date.element,
     ];
     const isCurrent = async () => !haveChanged(lines);
-    return { body, onInput, question, write, isCurrent, saved: date.saved, done: date.done };
+    return { body, onInput, onCode: dates.onCode, question, write, isCurrent, saved: date.saved, done: date.done };
   }
   const title = isReceived ? text.receiveAll() : text.recordMissing();
   openSheet({ title, subject: text.delivery({ reference, sender: sender(lines[0]) }), submit: title, isDestructive: !isReceived, form });
@@ -277,12 +332,13 @@ export function endDelivery(reference, lines, ending) {
 
 /**
  * `reference` is that of the delivery in which the item was scanned, although it is not listed there.
- * @type {(itemId: string, scanned?: number, reference?: string) => void}
+ * @type {(itemId: string, scanned?: number, reference?: string, label?: Lot) => void}
  */
-export function receiveUnannounced(itemId, scanned, reference) {
+export function receiveUnannounced(itemId, scanned, reference, label) {
   function form() {
     const [storeId, row] = [copy.store, copy.rows.get(itemId)];
     const qty = quantityField(itemId, { name: "qty", label: text.arrived(), scanned, value: 1, min: 1 });
+    const lots = lotsField(itemId, qty, { label, isAsked: hasDates(itemId), isOffered: true });
     const damaged = damagedField(itemId);
     const announced = transfers().filter((transfer) => transfer.itemId === itemId);
     // The cluster matches a receipt by its reference, and would book it on another sender's delivery of that number.
@@ -291,13 +347,14 @@ export function receiveUnannounced(itemId, scanned, reference) {
     const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
     const date = noteDateField();
     function write() {
-      const damage = readDamage(damaged, itemId, qty.read(), REASONS.DAMAGED_ON_DELIVERY);
+      const damage = readDamage(damaged, itemId, qty.read(), REASONS.DAMAGED_ON_DELIVERY, lots.read());
       const fact = {
         op: "receive",
         storeId,
         itemId,
         kind: "DELIVERY",
         qty: qty.read(),
+        lots: lotsFor(lots.read(), qty.read()),
         reference: paper.read() || undefined,
         eventId: randomId(),
         occurredAt: date.read() ?? now(),
@@ -321,6 +378,7 @@ export function receiveUnannounced(itemId, scanned, reference) {
         announced.length > 0 && notice(text.isAnnounced({ qty: amount(unitsInTransit(announced), itemId) })),
         !row && notice(text.addsItem()),
         qty.element,
+        lots.element,
         damaged.element,
         paper.element,
         preview.element,

@@ -7,6 +7,7 @@ import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { changed, copy } from "../data/store-copy.js";
 import { storeName } from "../data/store-directory.js";
+import { isSameLot, markedLots, shippedLots, unitsIn } from "../data/store-lots.js";
 import { packedOf, requests } from "../data/store-records.js";
 import { CHANGED, batch } from "../data/store-write.js";
 import { text } from "../messages/messages-requests.js";
@@ -18,6 +19,7 @@ import { openSheet } from "./store-sheet.js";
 
 /**
  * @typedef {import("../data/store-api.js").TransferRequest} TransferRequest
+ * @typedef {import("../data/store-lots.js").Lot} Lot
  * @typedef {{ line: TransferRequest, qty: number }} Part
  */
 
@@ -63,6 +65,29 @@ export function setPacked(lines, total) {
   changed("notes");
 }
 
+/** @param {TransferRequest[]} same The lines of one item. The first one keeps the lots of all. */
+const marksOf = ([{ transferId }]) => copy.notes.packedLots?.[transferId] ?? [];
+
+/** @type {(same: TransferRequest[], label?: Lot) => boolean} */
+export const isNextLot = (same, label = {}) => !isSameLot(marksOf(same).findLast(({ from }) => from < packedOf(same)) ?? {}, label);
+
+/**
+ * Notes the lot of the units that are packed beyond `from`. Without a label, it is unknown.
+ * @type {(same: TransferRequest[], from: number, label?: Lot) => void}
+ */
+export function markLot(same, from, label) {
+  if (!label && marksOf(same).length === 0) return;
+  (copy.notes.packedLots ??= {})[same[0].transferId] = [...marksOf(same).filter((mark) => mark.from < from), { ...label, from }];
+  changed("notes");
+}
+
+/** @type {(lines: TransferRequest[], parts: Part[], part: Part) => ReturnType<typeof shippedLots>} */
+function lotsOf(lines, parts, part) {
+  const same = lines.filter(({ itemId }) => itemId === part.line.itemId);
+  const earlier = parts.slice(0, parts.indexOf(part)).filter(({ line }) => same.includes(line));
+  return shippedLots(markedLots(marksOf(same), packedOf(same)), part.qty, unitsIn(earlier));
+}
+
 /** @type {(lines: TransferRequest[], parts: Part[]) => import("../data/store-write.js").Write} */
 function shipment(lines, parts) {
   const open = new Set(requests().map(({ transferId }) => transferId));
@@ -72,7 +97,10 @@ function shipment(lines, parts) {
   const goods = leaving.length === 1 ? units(leaving[0].qty, leaving[0].itemId) : totalAmount(leaving, ({ qty }) => qty);
   return {
     ...batch(
-      ...parts.map(({ line, qty }) => ({ op: "shipTransfer", transferId: line.transferId, qty, ifVersion: line.version, occurredAt })),
+      ...parts.map((part) => {
+        const { transferId, version } = part.line;
+        return { op: "shipTransfer", transferId, qty: part.qty, lots: lotsOf(lines, parts, part), ifVersion: version, occurredAt };
+      }),
     ),
     effects: { requests: parts.map(({ line, qty }) => ({ ...line, status: qty > 0 ? "SHIPPED" : "CANCELLED" })) },
     summary: leaving.length > 0 ? text.shipped({ goods, name }) : text.shippedNone({ name }),

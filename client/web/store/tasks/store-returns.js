@@ -6,12 +6,14 @@ import { amount } from "../data/store-amounts.js";
 import { isKit, matchInCopy, nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy, entryOf } from "../data/store-copy.js";
+import { lotOf } from "../data/store-lots.js";
 import { stopOf } from "../data/store-stops.js";
 import { batch, BY_STAFF, fact, randomId } from "../data/store-write.js";
 import { text } from "../messages/messages-orders.js";
 import { notice } from "../store-dom.js";
 import { stopWarning } from "../store-warnings.js";
 import { checkboxField, quantityField, stockPreview, textField } from "./store-fields.js";
+import { lotsField } from "./store-lot-fields.js";
 import { questionAbout } from "./store-questions.js";
 import { damagedField, readDamage } from "./store-receipts.js";
 import { openSheet } from "./store-sheet.js";
@@ -31,6 +33,7 @@ export function takeBack(itemId, scanned) {
     const qty = quantityField(itemId, { name: "qty", label: text.returned(), value: 1, scanned, min: 1 });
     const order = textField({ name: "order", label: text.orderNumber() });
     const damaged = damagedField(itemId);
+    const lots = lotsField(itemId, qty);
     // Resuming the sale would put all units that are not blocked on sale again.
     const recalled = checkboxField("block-recalled", text.blockStopped());
     const isRecalled = recalledGoods(itemId).length > 0;
@@ -38,19 +41,21 @@ export function takeBack(itemId, scanned) {
     const receipt = textField({ name: "reference", label: text.receiptNumber() });
     const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
     function write() {
-      const damage = readDamage(damaged, itemId, qty.read(), REASONS.RETURNED_DAMAGED);
+      const damage = readDamage(damaged, itemId, qty.read(), REASONS.RETURNED_DAMAGED, lots.read());
       const rest = recalled.input.checked ? qty.read() - (damage?.qty ?? 0) : 0;
       const stopped = rest > 0 ? recalledGoods(itemId).map((part) => newBlock(part.itemId, rest * part.qty, RETURNED_UNSELLABLE)) : [];
       const blocks = damage ? [damage, ...stopped] : stopped;
       const [orderReference, goods] = [order.read(), units(qty.read(), itemId)];
-      const returned = { itemId, qty: qty.read(), reference: receipt.read() || undefined, ...BY_STAFF };
-      const command = orderReference
-        ? fact("RETURN", { ...returned, orderReference })
-        : { op: "receive", storeId, kind: "RETURN", ...returned, eventId: randomId(), occurredAt: now() };
+      const commands = lots.read().map((part) => {
+        const returned = { itemId, qty: part.qty, ...lotOf(part), reference: receipt.read() || undefined, ...BY_STAFF };
+        return orderReference
+          ? fact("RETURN", { ...returned, orderReference })
+          : { op: "receive", storeId, kind: "RETURN", ...returned, eventId: randomId(), occurredAt: now() };
+      });
       const taken = orderReference ? text.tookBackFrom({ goods, order: orderReference }) : text.tookBack({ goods });
       const summary = stopped.length > 0 ? text.withBlock({ summary: taken }) : taken;
       return {
-        ...batch(command, ...blocks.map((block) => block.command)),
+        ...batch(...commands, ...blocks.map((block) => block.command)),
         effects: blocks.length > 0 ? { blocks: blocks.flatMap(({ effects }) => effects.blocks) } : undefined,
         summary: damage ? text.withDamage({ summary, qty: amount(damage.qty, itemId) }) : summary,
         refusals: { unknown_order: text.notLinked() },
@@ -72,6 +77,7 @@ export function takeBack(itemId, scanned) {
       isRecalled && recalled.element,
       !isKit(itemId) && damaged.element,
       receipt.element,
+      lots.element,
       !isKit(itemId) && preview.element,
     ];
     const ask = questionAbout(itemId);

@@ -19,6 +19,7 @@ import { text } from "../messages/messages-sheet.js";
 import { button, userText } from "../store-dom.js";
 import { markScanSaved } from "../store-route.js";
 import { claimArea } from "../store-taps.js";
+import { lotText } from "../store-warnings.js";
 import { InvalidInput, quantityInputs } from "./store-fields.js";
 import { undoAction } from "./store-undo.js";
 
@@ -28,7 +29,10 @@ import { undoAction } from "./store-undo.js";
  * @property {() => import("../data/store-write.js").Write | null} write Builds the request,
  *   or throws `InvalidInput`. Null if there is none. It runs before the question, so it must change nothing: `done` does that.
  * @property {() => void} [onInput]
- * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
+ * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it. It
+ *   may throw `InvalidInput`.
+ * @property {(label?: import("../data/store-lots.js").Lot) => HTMLInputElement} [fieldFor] In a form that is about lots, chooses the
+ *   quantity field for a scan of its item, or throws `InvalidInput`.
  * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
  * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
  * @property {() => Promise<boolean | string>} [isCurrent] Reads whether the record is still as the form shows it. A text says why it is
@@ -55,6 +59,16 @@ let latest = null;
 export function scanIntoSheet(code) {
   if (!latest?.element.open) return false;
   latest.scan(code);
+  return true;
+}
+
+/**
+ * Passes the warning about a scanned lot to the open sheet, and tells whether there is one.
+ * @param {string} warning
+ */
+export function warnInSheet(warning) {
+  if (!latest?.element.open) return false;
+  latest.warn(warning);
   return true;
 }
 
@@ -115,6 +129,8 @@ class SheetDialog {
   #nextScans = [];
   /** @type {(() => void) | null} Leaves a stored write to the outbox. */
   #stopWaiting = null;
+  /** About the scan that opened the sheet, until the form has loaded. */
+  #warning = "";
 
   /** @param {Omit<Sheet, "form">} sheet */
   constructor({ title, subject, submit: submitText, isDestructive }) {
@@ -181,7 +197,10 @@ class SheetDialog {
     form.onInput?.();
     this.submit.disabled = false;
     this.say("", "wait");
-    const first = [...this.fields.querySelectorAll("input")].find(({ type }) => !["radio", "date", "time"].includes(type));
+    if (this.#warning) this.warn(this.#warning);
+    const first = [...this.fields.querySelectorAll("input")].find(
+      ({ type, dataset }) => !["radio", "date", "time"].includes(type) && !("optional" in dataset),
+    );
     // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
     const needsInput = first && (first.value === "" || quantityInputs.get(first)?.isTally);
     if (!this.#burst.text && (needsInput || !matchMedia("(pointer: coarse)").matches)) first?.focus();
@@ -207,28 +226,39 @@ class SheetDialog {
     // A scan never answers a question.
     this.#ask(null);
     const match = matchInCopy(code);
-    const input = match && this.#visibleInputs().find((field) => quantityInputs.get(field)?.item === match.itemId);
+    const first = match && this.#visibleInputs().find((field) => quantityInputs.get(field)?.item === match.itemId);
     if (hasUncertainQuantity(code, match && unitOf(match.itemId))) {
       this.say(viewText.uncertainQuantity(), "bad");
       beep("bad");
-    } else if (input) {
-      const isAdded = this.#validate(() => quantityInputs.get(input)?.scan(match.qty));
+    } else if (first) {
+      const input = this.#validate(() => form.fieldFor?.(match.label) ?? first)?.value;
+      if (!input) return beep("bad");
+      const isAdded = this.#validate(() => quantityInputs.get(input)?.scan(match.qty, match.label));
       // The number that is typed next replaces the count.
       this.#lastInput = input;
       if (input.value === "" || document.activeElement instanceof HTMLInputElement) {
         input.focus();
         input.select();
       }
-      beep(isAdded ? "good" : "bad");
-    } else if (form.onCode?.(code)) {
-      beep("good");
+      if (form.fieldFor) input.scrollIntoView({ block: "nearest" });
+      const warning = isAdded && !form.fieldFor && lotText(match.itemId, match.label);
+      if (warning) this.warn(warning);
+      else beep(isAdded ? "good" : "bad");
     } else if (match && form.savesOnNextItem) {
       this.#nextScans.push(code);
       this.#save();
     } else {
-      this.say(text.scanIgnored(), "bad");
-      beep("bad");
+      const isTaken = this.#validate(() => form.onCode?.(code));
+      if (isTaken && !isTaken.value) this.say(text.scanIgnored(), "bad");
+      beep(isTaken?.value ? "good" : "bad");
     }
+  }
+
+  /** @param {string} warning Why a scanned lot must not be sold. A form with fields for lots shows that itself. */
+  warn(warning) {
+    if (!this.#form) return void (this.#warning = warning);
+    if (!this.#form.fieldFor) beep("bad");
+    if (!this.fields.querySelector(".s-lots")) this.say(warning, "bad");
   }
 
   /** @type {(message: string, state: "wait" | "bad" | "ask") => void} */

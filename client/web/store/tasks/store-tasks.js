@@ -9,12 +9,14 @@ import { hasOpenUnits } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
 import { now } from "../data/store-clock.js";
 import { copy } from "../data/store-copy.js";
+import { lotOf } from "../data/store-lots.js";
 import { onHandWithUnsent, unsentRequestedUnits } from "../data/store-unsent.js";
 import { batch, dated, randomId, recordId } from "../data/store-write.js";
 import { text } from "../messages/messages-goods.js";
 import { notice } from "../store-dom.js";
 import { scannedUnits } from "../store-route.js";
 import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { lotsField } from "./store-lot-fields.js";
 import { noteDateField } from "./store-note-date.js";
 import { questionAbout } from "./store-questions.js";
 import { openSheet } from "./store-sheet.js";
@@ -63,16 +65,20 @@ export const blockWithout = (block, line, qty) => ({
 });
 
 /** @type {(response: { outcomes: { body: Row }[] }) => string} */
-export const onHandAfter = ({ outcomes }) => text.onHandAfter({ qty: amount(outcomes[0].body.onHand, outcomes[0].body.itemId) });
+export function onHandAfter({ outcomes }) {
+  const { onHand, itemId } = outcomes[outcomes.length - 1].body;
+  return text.onHandAfter({ qty: amount(onHand, itemId) });
+}
 
 /**
  * The command that blocks units, and the block that it creates.
- * @type {(itemId: string, qty: number, reason: string) => { command: object, effects: { blocks: Block[] } }}
+ * @type {(itemId: string, qty: number, reason: string, lot?: import("../data/store-lots.js").Lot) =>
+ *   { command: object, effects: { blocks: Block[] } }}
  */
-export function newBlock(itemId, qty, reason) {
+export function newBlock(itemId, qty, reason, lot = {}) {
   const [holdId, storeId] = [recordId("H"), copy.store];
   return {
-    command: { op: "block", holdId, reason, lines: [{ storeId, itemId, qty }] },
+    command: { op: "block", holdId, reason, lines: [{ storeId, itemId, qty }], ...lotOf(lot) },
     effects: { blocks: [{ holdId, reason, lines: [{ storeId, itemId, reserved: qty, confirmed: 0 }] }] },
   };
 }
@@ -140,13 +146,20 @@ export function blockGoods(row, scanned) {
     const qty = quantityField(itemId, { name: "qty", label: text.toBlock(), scanned, value: 1, min: 1, max });
     const reason = reasonField(reasonText(REASONS.DAMAGED), text.whyBlocked());
     const warning = notice(text.promised());
+    const lots = lotsField(itemId, qty);
     function write() {
-      const { command, effects } = newBlock(itemId, qty.read(), storedReason(reason.read()));
-      return { ...batch(command), effects, summary: text.blocked({ goods: units(qty.read(), itemId) }), items: [itemId], hasOwnIds: true };
+      const blocks = lots.read().map((part) => newBlock(itemId, part.qty, storedReason(reason.read()), part));
+      return {
+        ...batch(...blocks.map(({ command }) => command)),
+        effects: { blocks: blocks.flatMap(({ effects }) => effects.blocks) },
+        summary: text.blocked({ goods: units(qty.read(), itemId) }),
+        items: [itemId],
+        hasOwnIds: true,
+      };
     }
     const intro = h("p", {}, text.blockIntro());
     const onInput = () => (warning.hidden = row.reserved === row.blocked || (qty.peek() ?? 0) <= row.available);
-    return { body: [intro, qty.element, warning, reason.element], onInput, write };
+    return { body: [intro, qty.element, warning, reason.element, lots.element], onInput, write };
   }
   openSheet({ title: text.blockTitle(), subject: nameOf(itemId), submit: text.block(), form });
 }

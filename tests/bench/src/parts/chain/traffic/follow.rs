@@ -6,7 +6,9 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::{COUNT_LIST, DIRECTORY, PHONE_COPY, PHONE_REREADS, Request, STATUS, TIME_ZONE};
+use holdfast_kit::devices::{
+    COUNT_LIST, DATE_LIST, DIRECTORY, PHONE_COPY, PHONE_REREADS, Request, STATUS, TIME_ZONE,
+};
 use tokio::time::{Instant, sleep};
 
 use super::{Store, Token, World};
@@ -48,6 +50,7 @@ impl Connection {
             self.world.count("phone's list of stores", self.caller.get(&self.url(DIRECTORY)).await);
             self.world.count("phone's time zone", self.caller.get(&self.url(TIME_ZONE)).await);
             self.world.count("phone's count list", self.caller.get(&self.url(COUNT_LIST)).await);
+            self.world.count("phone's date list", self.caller.get(&self.url(DATE_LIST)).await);
         }
         loop {
             let Err(cause) = self.read_copy(what, copy, token).await;

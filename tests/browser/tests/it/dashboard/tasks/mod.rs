@@ -2,6 +2,7 @@
 
 mod corrections;
 mod goods;
+mod lots;
 mod mistakes;
 mod orders;
 mod recalls;

@@ -1,0 +1,146 @@
+// @ts-check
+// Lots and their dates.
+
+import { messages } from "../../shared/locale.js";
+
+export const text = messages({
+  title: { en: "Dates", es: "Vencimientos", pt: "Validades" },
+  titleWith: { en: "Dates ({count})", es: "Vencimientos ({count})", pt: "Validades ({count})" },
+  back: { en: "Count", es: "Contar", pt: "Contar" },
+  progress: { en: "{done} of {total} checked", es: "Revisados: {done} de {total}", pt: "Conferidos: {done} de {total}" },
+  hint: {
+    en: "Scan or tap an item, and check its dates.",
+    es: "Escanee o toque un artículo y revise sus fechas.",
+    pt: "Escaneie ou toque em um item e confira as datas.",
+  },
+  earliest: { en: "Earliest: {lot}", es: "Vence primero: {lot}", pt: "Vence primeiro: {lot}" },
+  done: { en: "Checked", es: "Revisado", pt: "Conferido" },
+  older: {
+    en: "This list is not today's ({time}).",
+    es: "Esta lista no es la de hoy ({time}).",
+    pt: "Esta lista não é a de hoje ({time}).",
+  },
+  nothingLeft: { en: "No dates left to check today", es: "No quedan fechas por revisar hoy", pt: "Não há mais datas para conferir hoje" },
+  scanAny: {
+    en: "Scan any item to check it.",
+    es: "Escanee cualquier artículo para revisarlo.",
+    pt: "Escaneie qualquer item para conferir.",
+  },
+  notCarried: { en: "This store does not have {name}.", es: "Esta tienda no tiene {name}.", pt: "Esta loja não tem {name}." },
+  recallsWaiting: {
+    en: { one: "Take {count} recalled lot off the shelves.", other: "Take {count} recalled lots off the shelves." },
+    es: { one: "Saque {count} lote retirado de los estantes.", other: "Saque {count} lotes retirados de los estantes." },
+    pt: { one: "Tire {count} lote recolhido das prateleiras.", other: "Tire {count} lotes recolhidos das prateleiras." },
+  },
+  show: { en: "Show", es: "Ver", pt: "Ver" },
+  lots: { en: "Lots", es: "Lotes", pt: "Lotes" },
+  estimated: {
+    en: "Estimated, as if the earliest date sold first.",
+    es: "Estimado como si se vendiera primero lo que vence antes.",
+    pt: "Estimado como se saísse primeiro o que vence antes.",
+  },
+  atMost: { en: "at most {qty}", es: "como máximo {qty}", pt: "no máximo {qty}" },
+  lot: { en: "lot {lot}", es: "lote {lot}", pt: "lote {lot}" },
+  scanned: { en: "Scanned: {lot}", es: "Escaneado: {lot}", pt: "Escaneado: {lot}" },
+  RECALLED: { en: "Recalled", es: "Retirado", pt: "Recolhido" },
+  EXPIRED: { en: "Expired", es: "Vencido", pt: "Vencido" },
+  SHORT_DATED: { en: "Too close to its date", es: "Demasiado cerca de vencer", pt: "Perto demais de vencer" },
+  doNotSell: { en: "{status}: do not sell.", es: "{status}: no lo venda.", pt: "{status}: não venda." },
+  date: { en: "Expiry date", es: "Vencimiento", pt: "Validade" },
+  code: { en: "Lot (optional)", es: "Lote (opcional)", pt: "Lote (opcional)" },
+  canSkip: {
+    en: "Scan its label, or leave this empty to skip it.",
+    es: "Escanee la etiqueta, o déjelo vacío para omitirlo.",
+    pt: "Escaneie a etiqueta, ou deixe em branco para pular.",
+  },
+  addDate: { en: "Add a date", es: "Agregar una fecha", pt: "Adicionar uma data" },
+  anotherDate: { en: "Some have another date", es: "Algunas tienen otra fecha", pt: "Algumas têm outra data" },
+  withThisDate: { en: "Quantity with this date", es: "Cantidad con esta fecha", pt: "Quantidade com esta data" },
+  rest: { en: "Quantity with this date: {qty}", es: "Cantidad con esta fecha: {qty}", pt: "Quantidade com esta data: {qty}" },
+  badDate: {
+    en: "Enter the whole date, with a year from 2000 to 2099.",
+    es: "Ingrese la fecha completa, con un año entre 2000 y 2099.",
+    pt: "Informe a data completa, com um ano entre 2000 e 2099.",
+  },
+  badCode: {
+    en: "The lot is too long, or has a character that cannot be printed.",
+    es: "El lote es demasiado largo o tiene un carácter no imprimible.",
+    pt: "O lote é longo demais ou tem um caractere não imprimível.",
+  },
+  tooManyDated: { en: "The dates add up to more than {qty}.", es: "Las fechas suman más de {qty}.", pt: "As datas somam mais de {qty}." },
+  severalLots: {
+    en: "{name} has several lots. Cancel, and scan its labels on the delivery's screen.",
+    es: "{name} tiene varios lotes. Cancele y escanee sus etiquetas en la pantalla de la entrega.",
+    pt: "{name} tem vários lotes. Cancele e escaneie as etiquetas na tela da entrega.",
+  },
+  checkTitle: { en: "Check dates", es: "Revisar fechas", pt: "Conferir datas" },
+  checkIntro: {
+    en: "Correct each quantity, or scan every label. Include the back room, and reserved and blocked units.",
+    es: "Corrija cada cantidad o escanee todas las etiquetas. Incluya el depósito y las unidades reservadas y bloqueadas.",
+    pt: "Corrija cada quantidade ou escaneie todas as etiquetas. Inclua o depósito e as unidades reservadas e bloqueadas.",
+  },
+  undated: { en: "Without a date", es: "Sin fecha", pt: "Sem data" },
+  writeOffExpired: {
+    en: "Write off what is out of date: {qty}",
+    es: "Dar de baja lo vencido: {qty}",
+    pt: "Dar baixa no que venceu: {qty}",
+  },
+  saveCheck: { en: "Confirm", es: "Confirmar", pt: "Confirmar" },
+  needsDate: {
+    en: "Enter the date, or set its quantity to 0.",
+    es: "Ingrese la fecha o ponga su cantidad en 0.",
+    pt: "Informe a data ou deixe a quantidade em 0.",
+  },
+  needsOneDate: {
+    en: "Add a date, or scan a label.",
+    es: "Agregue una fecha o escanee una etiqueta.",
+    pt: "Adicione uma data ou escaneie uma etiqueta.",
+  },
+  tooManyLots: {
+    en: "A check takes at most {count} lots.",
+    es: "Una revisión admite como máximo {count} lotes.",
+    pt: "Uma conferência aceita no máximo {count} lotes.",
+  },
+  noDateInCode: {
+    en: "This code has no date. Enter the quantities.",
+    es: "Este código no tiene fecha. Ingrese las cantidades.",
+    pt: "Este código não tem data. Informe as quantidades.",
+  },
+  checked: { en: "checked the dates of {goods}", es: "revisión de fechas de {goods}", pt: "conferência de datas de {goods}" },
+  wroteOffExpired: { en: "wrote off {qty}", es: "baja de {qty}", pt: "baixa de {qty}" },
+  taskTitle: { en: "Take off the shelf", es: "Sacar del estante", pt: "Tirar da prateleira" },
+  taskPending: {
+    en: "This may be a blocked lot. Its details come when the phone is connected.",
+    es: "Puede ser un lote bloqueado. Sus datos llegarán cuando haya conexión.",
+    pt: "Pode ser um lote bloqueado. Os dados chegam quando houver conexão.",
+  },
+  found: { en: "Quantity found of this lot", es: "Cantidad encontrada de este lote", pt: "Quantidade encontrada deste lote" },
+  foundHint: {
+    en: "Look in the back room and in packed orders too. Enter 0 if there is none.",
+    es: "Busque también en el depósito y en los pedidos empacados. Si no hay, ingrese 0.",
+    pt: "Procure também no depósito e nos pedidos embalados. Se não houver, informe 0.",
+  },
+  blockedUnits: {
+    en: "Blocked: {qty}. What you do not find goes back on sale.",
+    es: "Bloqueado: {qty}. Lo que no encuentre vuelve a la venta.",
+    pt: "Bloqueado: {qty}. O que você não encontrar volta à venda.",
+  },
+  outcome: {
+    en: "Written off: {qty}. Back on sale: {rest}.",
+    es: "De baja: {qty}. De nuevo en venta: {rest}.",
+    pt: "Baixa: {qty}. De volta à venda: {rest}.",
+  },
+  saveTask: { en: "Done", es: "Listo", pt: "Pronto" },
+  otherLot: {
+    en: "That is another lot ({lot}), so it was not added.",
+    es: "Ese es otro lote ({lot}), así que no se agregó.",
+    pt: "Esse é outro lote ({lot}), por isso não foi adicionado.",
+  },
+  cleared: { en: "wrote off {goods} ({lot})", es: "baja de {goods} ({lot})", pt: "baixa de {goods} ({lot})" },
+  noneFound: { en: "found no {name} ({lot})", es: "no se encontró {name} ({lot})", pt: "não foi encontrado {name} ({lot})" },
+  doneByColleague: {
+    en: "A colleague has already written this lot off.",
+    es: "Un colega ya dio de baja este lote.",
+    pt: "Um colega já deu baixa neste lote.",
+  },
+});
