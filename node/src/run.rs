@@ -94,10 +94,16 @@ async fn run_until_stopped(config: Config) -> Outcome {
             .with_services(crate::health::ServiceRegistry::open(&config.replica.dir))
             .with_load_limits(LoadLimits { connections, queued_commands: config.replica.max_queue })
             .with_tracer(tracer.clone());
+    let trimmed = service.clone();
+    replica.before_trim(move |before| {
+        let app = trimmed.clone();
+        async move { crate::http::carry_lots(&app, before).await.is_ok() }
+    });
     holdfast_task::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     holdfast_task::spawn(watch_for_keys(service.clone()));
     holdfast_task::spawn(crate::http::post_stocktakes(service.clone()));
     holdfast_task::spawn(crate::http::close_periods(service.clone()));
+    holdfast_task::spawn(crate::http::block_lots(service.clone()));
     holdfast_task::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let checked = service.clone();
     holdfast_task::spawn(async move {

@@ -28,6 +28,7 @@ pub use holdfast_file::SecretFile;
 pub use holdfast_model as model;
 pub use options::Options;
 pub use routes::catalog::{CatalogQuery, OrderStage};
+pub use routes::lots::LotQuery;
 pub use routes::queries::{HoldQuery, ListOrder, MovementQuery, OrderQuery, RowQuery, TransferQuery};
 pub use routes::relay::Relay;
 pub use routes::stock_reports::{CountListQuery, ItemReportQuery};

@@ -45,6 +45,7 @@ pub fn node() -> Document {
     ledger::agreement::describe_agreements(&mut document);
     ledger::run_change::describe_run_changes(&mut document);
     crate::periods::routes::describe_periods(&mut document);
+    crate::lots::routes::describe_lots(&mut document);
     describe_settings(&mut document);
     describe_cluster(&mut document);
     cluster::routes::openapi::describe_archive(&mut document);

@@ -14,6 +14,7 @@ mod documents;
 mod holds;
 mod ledger;
 mod limited_roles;
+mod lots;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod orders;
@@ -41,6 +42,7 @@ pub use catalog::*;
 pub use cluster::*;
 pub use holds::*;
 pub use ledger::*;
+pub use lots::*;
 pub use orders::*;
 pub use periods::*;
 pub use problem::*;

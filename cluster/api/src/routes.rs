@@ -22,6 +22,7 @@ pub use crate::ledger::routes::{
     FeedRoute, MovementRoute, ReportRoute, StockReportRoute, TicketCheckRoute, TicketRoute,
 };
 pub use crate::ledger::run_change::RunChangeRoute;
+pub use crate::lots::routes::LotRoute;
 pub use crate::orders::routes::OrderRoute;
 pub use crate::periods::routes::PeriodRoute;
 pub use crate::registry::routes::RegistryRoute;
@@ -56,6 +57,7 @@ pub static NODE: LazyLock<Vec<Access>> = LazyLock::new(|| {
         StockReportRoute::DEFINITIONS,
         PeriodRoute::DEFINITIONS,
         CountListRoute::DEFINITIONS,
+        LotRoute::DEFINITIONS,
         FeedRoute::DEFINITIONS,
         SettingsRoute::DEFINITIONS,
         ClusterRoute::DEFINITIONS,

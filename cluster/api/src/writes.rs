@@ -5,6 +5,7 @@ pub use crate::catalog::writes::*;
 pub use crate::cluster::writes::*;
 pub use crate::holds::writes::*;
 pub use crate::ledger::writes::*;
+pub use crate::lots::writes::*;
 pub use crate::orders::writes::*;
 pub use crate::periods::writes::*;
 pub use crate::registry::writes::*;
@@ -31,6 +32,7 @@ pub fn all(visitor: &mut impl Visitor) {
     stores(visitor);
     stocktakes(visitor);
     periods(visitor);
+    lots(visitor);
     retention(visitor);
     keys(visitor);
 }

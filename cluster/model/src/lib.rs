@@ -51,6 +51,7 @@ pub use assertions::suspend_assertions;
 pub use audit::compact::RowSlot;
 pub use audit::{Audit, CompactReplay, Replay, STRANDED_UNITS, Violation};
 pub use commands::catalog::stopped_sales::STOPPED_ITEM_SOLD;
+pub use commands::lots::{EXPIRED_LOT_SOLD, STOPPED_LOT_SOLD};
 pub use commands::properties::{Effect, Properties, Target};
 pub use commands::scope::{OutOfScope, ScopeCheck};
 pub use snapshot::{Frozen, FrozenStore, Piece, PieceReader, RestoreError};
@@ -110,6 +111,10 @@ pub use types::stores::launch::{Launch, LaunchCause, LaunchRefusal, MAX_LAUNCH_O
 pub use types::stores::letter::{
     CauseCode, CauseCodeError, DroppedNotices, LetterCause, LetterKind, LetterRoom, LetterSummary, letter_id,
 };
+pub use types::stores::lot::{
+    Lot, LotCause, LotNote, MAX_LOTS, MAX_SHELF_LIFE_DAYS, MAX_STOPPED_LOTS, NotePurpose, StatedLots,
+    StoppedLot,
+};
 pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergePreview, MergeRefusal};
 pub use types::stores::period::{
     Books, MAX_PERIOD_PART, Period, PeriodAction, PeriodBounds, PeriodRefusal, PeriodStage, PeriodStep,
@@ -135,8 +140,8 @@ pub use types::values::cost::Cost;
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
     Actor, Code, CounterId, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
-    IdError, ItemId, ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId,
-    RunId, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
+    IdError, ItemId, ItemName, LotCode, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId,
+    ReturnId, RunId, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
 };
 pub use types::values::key_secret::{KeySecret, MAX_KEY_SECRETS, MAX_OVERLAP_MS};
 pub use types::values::metadata::{

@@ -225,4 +225,6 @@ rules! {
     fixed_agreement_times: 11,
     /// A dated cost keeps the later ones, and neither a new unit nor a merge changes the value of an item's past.
     past_values_kept: 11,
+    /// A movement records the lots that its request or its label has named.
+    lots_recorded: 11,
 }

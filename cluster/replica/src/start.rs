@@ -174,6 +174,7 @@ impl<H: Host> Replica<H> {
             reads,
             stop,
             files,
+            before_trim: std::sync::OnceLock::new(),
             successor_term: tokio::sync::watch::Sender::new(0),
         }));
         detach::<H>(election_backoff::run(

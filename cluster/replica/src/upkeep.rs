@@ -132,6 +132,14 @@ impl Replica {
         });
     }
 
+    /// Makes the retention call `prepare` before it trims the records before a `Seq`, and put the trim off unless that returns true.
+    pub fn before_trim<F: Future<Output = bool> + Send + 'static>(
+        &self,
+        prepare: impl Fn(holdfast_model::Seq) -> F + Send + Sync + 'static,
+    ) {
+        self.0.before_trim.get_or_init(|| Box::new(move |before| Box::pin(prepare(before))));
+    }
+
     fn is_following(&self) -> bool {
         self.0.stop.reason().is_none() && !self.0.state.is_shutting_down.load(Ordering::Relaxed)
     }

@@ -7,6 +7,7 @@ pub mod count_list;
 mod count_log;
 mod day;
 mod losses;
+pub mod lots;
 mod promises;
 mod row_chain;
 mod row_counts;

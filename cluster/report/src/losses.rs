@@ -1,6 +1,6 @@
 //! Counts, and the units that left a store without being sold.
 
-use holdfast_model::{Movement, MovementKind, Reason, ReasonCode, UtcMillis};
+use holdfast_model::{LotCause, Movement, MovementKind, Reason, ReasonCode, UtcMillis};
 
 use crate::Lookup;
 use crate::day::occurred;
@@ -58,7 +58,16 @@ impl Losses {
 
 /// The reason and the units, if a movement that is no count is a loss.
 pub fn loss_of(movement: &Movement) -> Option<(&str, i64)> {
-    let stated = movement.reason.as_ref().map_or("other", Reason::as_str);
+    // Goods that were past their date are one kind of loss, whatever reason a till or a person gives.
+    let stated = match movement.lot_note() {
+        Some(note)
+            if note.is_expired
+                && movement.reason.as_ref().map(Reason::as_str) != Some(LotCause::Recalled.reason()) =>
+        {
+            LotCause::Expired.reason()
+        }
+        _ => movement.reason.as_ref().map_or("other", Reason::as_str),
+    };
     match movement.kind {
         // These move units between rows.
         _ if matches!(movement.reason_code(), Some(ReasonCode::Repair | ReasonCode::Merged)) => None,

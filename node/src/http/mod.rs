@@ -15,4 +15,4 @@ mod write;
 
 pub use app::App;
 pub(crate) use app::limits::LoadLimits;
-pub(crate) use write::{close_periods, post_stocktakes};
+pub(crate) use write::{block_lots, carry_lots, close_periods, post_stocktakes};

@@ -156,12 +156,31 @@ impl Client {
 
     /// Returns all open or shipped orders of an item, as one page. A recall needs them to reach its buyers.
     pub async fn item_orders(&self, item: &ItemId, stage: &OrderStage) -> Result<ItemOrderPage, Error> {
+        self.orders_with(item, None, stage).await
+    }
+
+    /// Like [`Self::item_orders`], for the orders that may have units of one lot.
+    pub async fn lot_orders(
+        &self,
+        item: &ItemId,
+        lot: &holdfast_model::LotCode,
+        stage: &OrderStage,
+    ) -> Result<ItemOrderPage, Error> {
+        self.orders_with(item, Some(lot), stage).await
+    }
+
+    async fn orders_with(
+        &self,
+        item: &ItemId,
+        lot: Option<&holdfast_model::LotCode>,
+        stage: &OrderStage,
+    ) -> Result<ItemOrderPage, Error> {
         let since = if let OrderStage::ShippedSince(time) = stage { Some(time) } else { None };
         let stage = if *stage == OrderStage::Open { "OPEN" } else { "SHIPPED" };
         let url = |after: Option<u64>| {
             let url =
                 Url(path(CatalogRoute::Orders, &[item])).with("stage", Some(stage)).with("since", since);
-            url.with("after", after).0
+            url.with("lot", lot).with("after", after).0
         };
         let mut all: ItemOrderPage = self.get(&url(None)).await?;
         while all.next.is_some() {

@@ -7,6 +7,7 @@ pub mod batch;
 pub mod catalog;
 pub mod holds;
 pub mod ids;
+pub mod lots;
 pub mod orders;
 pub mod queries;
 pub mod relay;

@@ -7,7 +7,7 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, CountListRoute, DiagnosisRoute,
-    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, MovementRoute, OrderRoute, PeriodRoute, RegistryRoute,
+    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LotRoute, MovementRoute, OrderRoute, PeriodRoute, RegistryRoute,
     ReportRoute, RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute,
     StoreListRoute, StoreRoute, TransferRoute,
 };
@@ -46,6 +46,10 @@ const RELAYED: &[Access] = &[
     KeyRoute::Create.access(),
     KeyRoute::List.access(),
     KeyRoute::WhoAmI.access(),
+    LotRoute::DateList.access(),
+    LotRoute::OfChain.access(),
+    LotRoute::OfStore.access(),
+    LotRoute::Trace.access(),
     MovementRoute::History.access(),
     MovementRoute::List.access(),
     MovementRoute::Order.access(),
@@ -122,6 +126,7 @@ const RELAYED: &[Access] = &[
     writes::REPLACE_ORDER_LINES.access(),
     writes::REPORT_COUNTER.access(),
     writes::REQUEST_REFUND.access(),
+    writes::RESUME_LOT_SALE.access(),
     writes::RESUME_SALE.access(),
     writes::RETIRE.access(),
     writes::RETURN_ORDER.access(),
@@ -134,6 +139,7 @@ const RELAYED: &[Access] = &[
     writes::SET_SCALE_LABELS.access(),
     writes::SET_TIME_ZONE.access(),
     writes::STOP_MONITORING.access(),
+    writes::STOP_LOT_SALE.access(),
     writes::STOP_SALE.access(),
     writes::WRITE_OFF.access(),
 ];

@@ -53,6 +53,10 @@ open_requests! {
         cost_from: Option<Timestamp>,
         /// Whether a cost with `costFrom` takes the place of all later ones.
         replace_later_costs?: bool,
+        /// How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "shelf_life")]
+        #[cfg_attr(feature = "openapi", schemars(range(max = holdfast_model::MAX_SHELF_LIFE_DAYS)))]
+        min_shelf_life_days: Option<u32>,
         /// Accepted so that an entry can be put back as it was read. It takes the place of a `cost` that is its rounded value.
         #[doc(hidden)]
         #[serde(default, skip_serializing)]
@@ -162,6 +166,8 @@ open_responses! {
         unit_conversion?: Option<UnitConversion>,
         /// Up to 400 costs, oldest first, ending with the current one. Absent if the only cost has no date, and wherever `cost` is hidden.
         cost_history?: Vec<DatedCost>,
+        /// How many days before their date the item's lots go off sale. Absent if it is 0.
+        min_shelf_life_days?: u32,
         /// Present while the item must not be sold. A kit has it only if the kit itself is stopped, and not for a component.
         stop_sale?: Option<StopSale>,
         /// Present while the item has a launch of its own.
@@ -211,6 +217,8 @@ open_responses! {
         weight_required?: bool,
         /// With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog.
         rowless_digest?: Option<String>,
+        /// If an item was found by a `code` that is a GS1 label with a lot or a date, those, and whether the lot may be sold.
+        label?: Option<crate::LabelLot>,
     }
 
     /// The categories of the catalog.
@@ -239,6 +247,17 @@ pub(super) fn cost_from<'de, D: serde::Deserializer<'de>>(
 ) -> Result<Option<Timestamp>, D::Error> {
     let text: Option<String> = serde::Deserialize::deserialize(deserializer)?;
     Ok(time::parse_member("costFrom", text.as_deref()).map_err(serde::de::Error::custom)?.map(Into::into))
+}
+
+/// Reads null as 0, which removes the setting.
+pub(super) fn shelf_life<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<u32>, D::Error> {
+    match <Option<u32> as serde::Deserialize>::deserialize(deserializer)?.unwrap_or(0) {
+        days @ ..=model::MAX_SHELF_LIFE_DAYS => Ok(Some(days)),
+        days => Err(serde::de::Error::custom(format!(
+            "minShelfLifeDays must be at most {}, got {days}",
+            model::MAX_SHELF_LIFE_DAYS
+        ))),
+    }
 }
 
 const fn is_tracked_by_default() -> bool {
@@ -288,6 +307,7 @@ impl CatalogEntry {
             details.set_cost(exact.filter(|exact| Some(exact.rounded().into()) == cost).or(cost));
         }
         details.replaces_later_costs = self.replace_later_costs;
+        details.min_shelf_life_days = self.min_shelf_life_days;
         details.cost_from = self.cost_from.map(Timestamp::get);
         Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
             tagged.item_details = details.if_any().cloned().map(Box::new);
@@ -322,6 +342,7 @@ impl From<CatalogItem> for CatalogEntry {
             category: item.category.map(Some),
             supplier: item.supplier.map(Some),
             attributes: item.attributes.map(Some),
+            min_shelf_life_days: Some(item.min_shelf_life_days).filter(|&days| days > 0),
             cost: item.exact_cost.or(item.cost).map(Some),
             ..Self::new()
         }
@@ -359,6 +380,7 @@ impl From<&model::CatalogItem> for CatalogItem {
             stop_sale: entry.tagged.stop_sale.as_deref().map(Into::into),
             launch: entry.tagged.launch.as_deref().map(Into::into),
             version: Some(entry.version()),
+            min_shelf_life_days: entry.tagged.min_shelf_life_days,
             uncataloged: false,
             on_hand: None,
         }
@@ -390,7 +412,7 @@ impl CatalogPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(items: Vec<CatalogItem>, next: Option<u64>) -> Self {
-        Self { items, next, code_qty: None, weight_required: false, rowless_digest: None }
+        Self { items, next, code_qty: None, weight_required: false, rowless_digest: None, label: None }
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_model::{Code, Command, ItemId, ItemName, ItemPatch, Metadata, MetadataError, Reference, Unit};
 use serde::{Deserialize, Serialize};
 
-use super::bodies::cost_from;
+use super::bodies::{cost_from, shelf_life};
 use super::{CatalogEntry, Component, ItemCode, ItemCost};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::present;
@@ -58,6 +58,10 @@ open_requests! {
         cost_from: Option<Timestamp>,
         /// Whether a cost with `costFrom` takes the place of all later ones.
         replace_later_costs?: bool,
+        /// How many days before their date the item's lots go off sale, up to 3650. 0 removes it.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "shelf_life")]
+        #[cfg_attr(feature = "openapi", schemars(range(max = holdfast_model::MAX_SHELF_LIFE_DAYS)))]
+        min_shelf_life_days: Option<u32>,
         /// If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist.
         if_version?: Option<u64>,
     }
@@ -129,6 +133,7 @@ impl CatalogPatch {
             cost: self.cost,
             cost_from: self.cost_from,
             replace_later_costs: self.replace_later_costs,
+            min_shelf_life_days: self.min_shelf_life_days,
             if_version: self.if_version,
             ..CatalogEntry::new()
         };

@@ -96,6 +96,7 @@ pub(crate) mod openapi {
                 CatalogRoute::Orders => document
                     .operation(route, "itemOrders", "List the open or the shipped orders of an item")
                     .query_of("stage", &["OPEN", "SHIPPED"], "Which orders to list. The default is `OPEN`.")
+                    .query::<holdfast_model::LotCode>("lot", "Only the orders that may have units of this lot.")
                     .query::<crate::wire::time::Timestamp>(
                         "since",
                         "With `SHIPPED`, only units that were booked from this time on.",

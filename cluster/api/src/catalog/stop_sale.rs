@@ -43,6 +43,10 @@ open_responses! {
         stores: Vec<StoreEntry>,
         /// The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none.
         upcoming?: Vec<UpcomingItem>,
+        /// The recalled lots. Absent if there are none.
+        lots?: Vec<crate::StoppedLot>,
+        /// The chain's time zone, in which a lot's last day ends. Absent until it is set, which means UTC.
+        time_zone?: Option<String>,
     }
 
     /// Units of an item that a buyer is waiting for or has got.
@@ -111,6 +115,8 @@ impl OffSale {
                 .into_iter()
                 .map(|(item_id, at)| UpcomingItem { item_id, starts_at: at.into() })
                 .collect(),
+            lots: crate::StoppedLots::read(inventory, None).lots,
+            time_zone: inventory.books().time_zone.as_ref().map(ToString::to_string),
             seq: inventory.last_seq().0,
             item_ids: inventory.stopped_items(),
             stores: stores.map(|(store, record)| StoreEntry::new(store.clone(), Some(record))).collect(),

@@ -1,10 +1,11 @@
 //! Request bodies for holds, carts and blocks, and their conversion into commands.
 
 use holdfast_model::{
-    Command, CommandOptions, HoldId, IfShort, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason,
-    Reference, StoreId,
+    Command, CommandOptions, HoldId, IfShort, ItemId, Line, LotCode, OrderAction, OrderId, Owner, Quantity,
+    Reason, Reference, StoreId,
 };
 
+use crate::lots::{Date, NamedLots};
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::{closed_requests, open_requests};
 use crate::wire::parameters::{dated, lifetime, only_if, ttl_ms};
@@ -168,6 +169,10 @@ open_requests! {
         hold_id?: Option<HoldId>,
         /// The business document behind the block, such as a recall notice.
         reference?: Option<Reference>,
+        /// The goods' lot. The lines must then be of one item.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
     }
 
     /// Releases or writes off blocked units.
@@ -187,6 +192,10 @@ open_requests! {
         occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
         if_open_qty?: Option<u64>,
+        /// The lot of written-off goods. Defaults to that of the block.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
     }
 }
 
@@ -314,11 +323,20 @@ impl Extend {
 }
 
 impl NewBlock {
+    /// Returns the body unless its members contradict each other.
+    ///
+    /// # Errors
+    /// If it has a lot and lines of several items.
+    pub fn checked(self) -> Result<Self, String> {
+        NamedLots::one(self.lot.as_ref(), self.expires_on).check_lines(&self.lines).map(|()| self)
+    }
+
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self) -> Command {
-        let Self { lines, reason, hold_id, reference } = self;
-        Command::Block { hold: or_generated(hold_id), lines: lines_of(lines), reason, reference }
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on);
+        let Self { lines, reason, hold_id, reference, .. } = self;
+        lots.add_to(Command::Block { hold: or_generated(hold_id), lines: lines_of(lines), reason, reference })
     }
 }
 
@@ -337,7 +355,8 @@ impl EndBlock {
 
     fn into_command(self, hold: HoldId, write_off: bool) -> Command {
         let options = only_if(dated(self.occurred_at.filter(|_| write_off)), None, self.if_open_qty);
-        Command::Unblock {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on);
+        let command = Command::Unblock {
             hold,
             lines: self.lines.map(lines_of),
             write_off,
@@ -347,7 +366,7 @@ impl EndBlock {
                 self.reason
             },
             reference: self.reference,
-        }
-        .with_options(options)
+        };
+        lots.add_to(command.with_options(options))
     }
 }

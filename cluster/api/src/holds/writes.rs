@@ -126,7 +126,7 @@ pub const CREATE_BLOCK: Write<(), NewBlock, Hold> = route("POST", "/blocks", STO
     .summary("createBlock", "Take units off sale")
     .creates("The block")
     .refuses(&[&[UnknownItem, HoldExists, NoLines, TooManyLines]])
-    .command(|body, ()| Ok(body.into_command()));
+    .command(|body, ()| Ok(body.checked()?.into_command()));
 
 pub const RELEASE_BLOCK: Write<HoldId, EndBlock, Hold> =
     route("POST", "/blocks/{holdId}/release", STOCK, Named)

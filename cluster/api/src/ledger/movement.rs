@@ -1,7 +1,8 @@
 //! Response bodies for movements, and their conversion from the ledger's records.
 
-use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
+use holdfast_model::{self as model, Cause, LotCode, MovementKind, ReceiptKind, Signals};
 
+use crate::lots::{Date, LotUnits};
 use crate::stock::unless_default;
 use crate::wire::macros::open_responses;
 use crate::wire::time::rfc3339;
@@ -107,6 +108,13 @@ open_responses! {
         cost?: Option<Box<ItemCost>>,
         /// For a book entry of a negative balance: how far that is below 0.
         deficit?: u64,
+        /// The lot that the request or its label named, if it named exactly one.
+        lot?: Option<LotCode>,
+        /// That lot's date.
+        expires_on?: Option<Date>,
+        /// The units by lot, if the request named any. A `POLICY` movement with the `reasonCode` `LOTS` changes nothing: it keeps the
+        /// lots of a report whose goods were booked already, withdraws those of a voided one, or saves the row's lots before a trim.
+        lots?: Vec<LotUnits>,
     }
 }
 
@@ -146,7 +154,12 @@ impl From<&model::Movement> for Movement {
     fn from(movement: &model::Movement) -> Self {
         let untagged = model::TaggedMovement::default();
         let tagged = movement.tagged().unwrap_or(&untagged);
+        let lots = tagged.lots.as_ref().map_or(&[][..], |note| &note.lots);
+        let only = if let [(lot, _)] = lots { Some(lot) } else { None };
         let mut body = Self {
+            lot: only.and_then(|lot| lot.code.clone()),
+            expires_on: only.and_then(|lot| lot.expires_on).map(Date),
+            lots: lots.iter().map(Into::into).collect(),
             seq: movement.seq.0,
             at: rfc3339(movement.at_utc),
             kind: kind_name(movement.kind).to_owned(),
@@ -206,6 +219,12 @@ impl From<&model::Movement> for Movement {
             body.signals = signal_names(detail.signals);
             body.incoming = detail.incoming.as_ref().map(|incoming| Box::new(incoming.into()));
             body.order_id = detail.returned_from.as_ref().map(ToString::to_string);
+        }
+        if let Some(purpose) = tagged.lots.as_ref().and_then(|note| note.purpose.as_ref()) {
+            body.reason_code = Some("LOTS".to_owned());
+            if let model::NotePurpose::Paired { occurred_at, .. } = purpose {
+                body.occurred_at = occurred_at.map(rfc3339);
+            }
         }
         if let Some(reversal) = movement.reversal() {
             body.reverses_seq = Some(reversal.of.0);

@@ -172,6 +172,7 @@ impl Document {
         let schema = match name {
             "storeId" => read.subschema_for::<StoreId>(),
             "itemId" => read.subschema_for::<ItemId>(),
+            "lot" => read.subschema_for::<holdfast_model::LotCode>(),
             "seq" => read.subschema_for::<u64>(),
             "holdId" => read.subschema_for::<HoldId>(),
             "transferId" => read.subschema_for::<TransferId>(),

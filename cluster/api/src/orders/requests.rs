@@ -2,13 +2,14 @@
 
 use holdfast_model::{
     Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, ExpectedLine, FulfillmentId,
-    FulfillmentMode, Goods, GroupId, HoldId, IfShort, Metadata, OrderAction, OrderId, Owner, PaymentId,
-    Reason, Reference, RefundId, Reporter, Rerouting, ReturnId, ReturnRequest, StoreId,
+    FulfillmentMode, Goods, GroupId, HoldId, IfShort, LotCode, Metadata, OrderAction, OrderId, Owner,
+    PaymentId, Reason, Reference, RefundId, Reporter, Rerouting, ReturnId, ReturnRequest, StoreId,
 };
 use uuid::Uuid;
 
 use super::responses::fulfillment_name;
 use crate::holds::Extend;
+use crate::lots::{Date, NamedLots};
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{at_version, dated, lifetime, only_if};
@@ -183,6 +184,10 @@ open_requests! {
         if_version?: Option<u64>,
         /// The reporting system. Goods that several of them report count once.
         reporter?: Option<Reporter>,
+        /// The goods' lot. The lines must then be of one item.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
     }
 }
 
@@ -349,15 +354,26 @@ impl NewFulfillment {
 }
 
 impl NewReturn {
+    /// Returns the body unless its members contradict each other.
+    ///
+    /// # Errors
+    /// If it has a lot and lines of several items.
+    pub fn checked(self) -> Result<Self, String> {
+        NamedLots::one(self.lot.as_ref(), self.expires_on).check_lines(&self.lines).map(|()| self)
+    }
+
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on);
         let mut request = ReturnRequest::new(self.return_id, lines_of(self.lines));
         (request.to, request.block, request.reason) =
             (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
-        Command::Order { order, action: OrderAction::Return(Box::new(request)) }
-            .with_options(at_version(dated(self.occurred_at), self.if_version))
-            .with_tagged(|tagged| tagged.reporter = self.reporter)
+        lots.add_to(
+            Command::Order { order, action: OrderAction::Return(Box::new(request)) }
+                .with_options(at_version(dated(self.occurred_at), self.if_version)),
+        )
+        .with_tagged(|tagged| tagged.reporter = self.reporter)
     }
 }
 

@@ -143,7 +143,7 @@ pub const RETURN_ORDER: Write<OrderId, NewReturn, Order> =
         .summary("returnOrder", "Take back units that left with an order")
         .responds("The order.")
         .refuses(&[RECORD_UNITS, &[OverReturn, ReturnExists, UnknownItem, HoldExists]])
-        .command(|body, order| Ok(body.into_command(order)));
+        .command(|body, order| Ok(body.checked()?.into_command(order)));
 
 pub const COMMIT_ORDER: Write<OrderId, CommitOrder, Order> =
     route("POST", "/orders/{orderId}/commit", SELL, Named)

@@ -110,6 +110,14 @@ pub(super) fn problem(cause: &CatalogRefusal) -> Problem {
             ),
             Some(item),
         ),
+        CatalogRefusal::TooManyStoppedLots => (
+            Code::CatalogFull,
+            format!(
+                "the limit is {} recalled lots; end the recalls of lots that no store can have any more",
+                holdfast_model::MAX_STOPPED_LOTS
+            ),
+            None,
+        ),
         CatalogRefusal::Merge(cause) => return super::merge::problem(cause),
         CatalogRefusal::Full => {
             let detail = format!("the limit is {MAX_CATALOG_ITEMS} items, including deleted ones");

@@ -1,11 +1,12 @@
 //! Request bodies that create a row or record a count, a sale or a receipt, and their conversion into commands.
 
 use holdfast_model::{
-    Command, Event, EventId, Fact, FactKind, ItemId, Occurred, QtyCounts, Quantity, Reason, ReceiptKind,
-    Reference, Reporter, RunId, Seq, StoreId, UtcMillis,
+    Command, Event, EventId, Fact, FactKind, ItemId, LotCode, Occurred, QtyCounts, Quantity, Reason,
+    ReceiptKind, Reference, Reporter, RunId, Seq, StoreId, UtcMillis,
 };
 
 use crate::ItemCost;
+use crate::lots::{Date, LotUnits, NamedLots};
 use crate::wire::macros::open_requests;
 use crate::wire::time::Timestamp;
 
@@ -63,6 +64,9 @@ open_requests! {
         /// How far the books are below 0, so that 40 states an on hand of -40. It needs `bookEntry`, a `counted` of 0 and no `eventId`.
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         deficit?: u64,
+        /// The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_LOTS)))]
+        lots?: Vec<LotUnits>,
     }
 
     /// Records a sale that has already happened.
@@ -86,6 +90,10 @@ open_requests! {
         order_reference?: Option<Reference>,
         /// If the item is named by a barcode, whether `qty` counts `LABELS`, or `UNITS` such as grams.
         qty_counts?: Option<QtyCounts>,
+        /// The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
     }
 
     /// Records a receipt of goods.
@@ -115,6 +123,13 @@ open_requests! {
         qty_counts?: Option<QtyCounts>,
         /// The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`.
         cost?: Option<ItemCost>,
+        /// The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
+        /// In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_LOTS)))]
+        lots?: Vec<LotUnits>,
     }
 }
 
@@ -143,7 +158,8 @@ impl NewCount {
         let as_of_seq = self.as_of_seq.or(self.last_seen_seq).map(Seq);
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         let fact = Fact::new(store, item, FactKind::Count { counted: self.counted, as_of_seq }, occurred);
-        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
+        let lots = NamedLots::counted(&self.lots, Some(self.counted))?;
+        Ok(lots.add_to(fact_command(fact, self.reason, self.reference)).with_tagged(|tagged| {
             (tagged.run, tagged.book_entry) = (self.run_id, self.book_entry);
             tagged.seq_is_last_seen = self.last_seen_seq.is_some();
             tagged.deficit = self.deficit;
@@ -159,7 +175,8 @@ impl NewSale {
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         let fact = Fact::new(store, item, FactKind::Sale(self.qty), occurred);
-        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on);
+        Ok(lots.add_to(fact_command(fact, self.reason, self.reference)).with_tagged(|tagged| {
             tagged.reporter = self.reporter;
             tagged.qty_counts = self.qty_counts;
             tagged.order_reference = self.order_reference;
@@ -185,7 +202,9 @@ impl NewReceipt {
         let may_pair = kind == ReceiptKind::Delivery && self.event_id.is_some() && self.reference.is_some();
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         let fact = Fact::new(store, item, FactKind::Receipt(self.qty, kind), occurred);
-        Ok(fact_command(fact, self.reason, self.reference).with_tagged(|tagged| {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on)
+            .or_several(&self.lots, Some(self.qty.get()))?;
+        Ok(lots.add_to(fact_command(fact, self.reason, self.reference)).with_tagged(|tagged| {
             tagged.row_receipt = may_pair;
             tagged.cost = self.cost.map(Into::into);
             tagged.run = self.run_id;

@@ -1,7 +1,10 @@
 //! Request bodies that adjust a stock row or change its policy, and their conversion into commands.
 
-use holdfast_model::{Command, CommandOptions, ItemId, Reason, Reference, RunId, SignalBasis, StoreId};
+use holdfast_model::{
+    Command, CommandOptions, ItemId, LotCode, Reason, Reference, RunId, SignalBasis, StoreId,
+};
 
+use crate::lots::{Date, NamedLots};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{dated, present};
 use crate::wire::time::Timestamp;
@@ -27,6 +30,10 @@ open_requests! {
         occurred_at?: Option<Timestamp>,
         /// The import that this request belongs to. A retry may name another.
         run_id?: Option<RunId>,
+        /// The goods' lot.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
     }
 
     /// Changes a row's policy. An absent member stays unchanged.
@@ -75,12 +82,15 @@ impl Adjustment {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { delta, reason, reference, expected_version, to_supplier, occurred_at, run_id } = self;
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on);
+        let Self { delta, reason, reference, expected_version, to_supplier, occurred_at, run_id, .. } = self;
         let reason =
             if to_supplier { crate::wire::parameters::supplier_return(Some(&reason)) } else { reason };
-        Command::Adjust { store, item, delta, reason, reference, expected_version }
-            .with_options(dated(occurred_at))
-            .with_tagged(|tagged| tagged.run = run_id)
+        lots.add_to(
+            Command::Adjust { store, item, delta, reason, reference, expected_version }
+                .with_options(dated(occurred_at)),
+        )
+        .with_tagged(|tagged| tagged.run = run_id)
     }
 }
 

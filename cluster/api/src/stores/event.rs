@@ -1,12 +1,14 @@
 //! A store event in JSON, as the sync service, an agent and a batch take it, and its conversion into a command.
 
 use holdfast_model::{
-    self as model, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId, QtyCounts,
-    Quantity, Reason, ReceiptKind, Reference, Reporter, RunId, Seq, StoreEventKind, StoreId, TransferId,
+    self as model, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, LotCode, OrderId,
+    QtyCounts, Quantity, Reason, ReceiptKind, Reference, Reporter, RunId, Seq, StoreEventKind, StoreId,
+    TransferId,
 };
 use serde::Deserialize;
 
 use crate::ItemCost;
+use crate::lots::{Date, LotUnits, NamedLots};
 use crate::stock::{Count, Receive, Sale};
 use crate::wire::time::{self, Timestamp};
 
@@ -15,15 +17,18 @@ const MAX_LINES: usize = 10_000;
 
 /// Each type of event, with the members that it may have besides those of every event.
 const TYPES: [(&str, &[&str]); 9] = [
-    ("SALE", &["itemId", "code", "qty", "orderReference"]),
-    ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId", "cost"]),
-    ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference"]),
-    ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry"]),
+    ("SALE", &["itemId", "code", "qty", "orderReference", "lot", "expiresOn"]),
+    ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId", "cost", "lot", "expiresOn", "lots"]),
+    ("RETURN", &["itemId", "code", "qty", "orderId", "orderReference", "lot", "expiresOn"]),
+    ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry", "lots"]),
     ("FULFILLMENT", &["orderId", "lines"]),
-    ("WASTE", &["itemId", "code", "qty", "blockId", "toSupplier"]),
+    ("WASTE", &["itemId", "code", "qty", "blockId", "toSupplier", "lot", "expiresOn"]),
     ("VOID", &["voidsEventId"]),
-    ("SUBSTITUTION", &["orderId", "replacesItemId", "replacesQty", "itemId", "code", "qty"]),
-    ("ADJUSTMENT", &["itemId", "code", "delta"]),
+    (
+        "SUBSTITUTION",
+        &["orderId", "replacesItemId", "replacesQty", "itemId", "code", "qty", "lot", "expiresOn"],
+    ),
+    ("ADJUSTMENT", &["itemId", "code", "delta", "lot", "expiresOn"]),
 ];
 
 /// An event reported by a store.
@@ -88,6 +93,13 @@ pub struct ReportedEvent {
     reporter: Option<Reporter>,
     /// Whether the quantities of barcodes count `LABELS`, or `UNITS` of the item such as grams.
     qty_counts: Option<QtyCounts>,
+    /// The goods' lot. A GS1 label in `code` supplies the lot and the date, except to a `COUNT`.
+    lot: Option<LotCode>,
+    /// The last day on which the goods may be sold.
+    expires_on: Option<Date>,
+    /// The units of a `RECEIPT` or a `COUNT` by lot. Such a count is a date check.
+    #[cfg_attr(feature = "openapi", schemars(length(max = model::MAX_LOTS)))]
+    lots: Option<Vec<LotUnits>>,
 }
 
 /// Units of one item that the store handed over.
@@ -137,6 +149,7 @@ impl ReportedEvent {
             return Err("a VOID has no quantity, so leave qtyCounts out".to_owned());
         }
         let Self { last_seen_seq, run_id, book_entry, reporter, qty_counts, .. } = self;
+        let lots = self.named_lots()?;
         let cost = self.cost.take().map(Into::into);
         let order_of_sale = self.order_reference.take_if(|_| self.kind == "SALE");
         if self.as_of_seq.is_some() && last_seen_seq.is_some() {
@@ -156,7 +169,7 @@ impl ReportedEvent {
             }
             None => self.into_row_command(store.clone())?,
         };
-        Ok(command.with_tagged(|tagged| {
+        Ok(lots.add_to(command).with_tagged(|tagged| {
             (tagged.run, tagged.book_entry) = (run_id, book_entry == Some(true));
             tagged.seq_is_last_seen = last_seen_seq.is_some();
             tagged.reporter = reporter;
@@ -165,6 +178,16 @@ impl ReportedEvent {
             tagged.qty_counts = qty_counts;
             tagged.cost = cost;
         }))
+    }
+
+    /// A code multiplies its quantity, so only that of an item limits the lots here.
+    fn named_lots(&self) -> Result<NamedLots, String> {
+        let lots = self.lots.as_deref().unwrap_or_default();
+        let units = self.counted.or(self.qty.map(Quantity::get)).filter(|_| self.code.is_none());
+        if self.kind == "COUNT" {
+            return NamedLots::counted(lots, units);
+        }
+        NamedLots::one(self.lot.as_ref(), self.expires_on).or_several(lots, units)
     }
 
     /// The items and codes that the event names.
@@ -203,6 +226,9 @@ impl ReportedEvent {
             ("cost", self.cost.is_some()),
             ("blockId", self.block_id.is_some()),
             ("toSupplier", self.to_supplier.is_some()),
+            ("lot", self.lot.is_some()),
+            ("expiresOn", self.expires_on.is_some()),
+            ("lots", self.lots.is_some()),
             ("voidsEventId", self.voids_event_id.is_some()),
         ];
         let Some((member, _)) = members.iter().find(|(member, is_set)| *is_set && !allowed.contains(member))

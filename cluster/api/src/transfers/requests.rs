@@ -1,11 +1,13 @@
 //! Request bodies for transfers and expected deliveries, and their conversion into commands.
 
 use holdfast_model::{
-    Action, Command, HoldId, ItemId, Origin, Quantity, Reason, Reference, Reporter, StoreId, TransferId,
+    Action, Command, HoldId, ItemId, LotCode, Origin, Quantity, Reason, Reference, Reporter, StoreId,
+    TransferId,
 };
 use uuid::Uuid;
 
 use crate::ItemCost;
+use crate::lots::{Date, LotUnits, NamedLots};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{at_version, dated, only_if, present};
 use crate::wire::time;
@@ -46,6 +48,13 @@ open_requests! {
         requested?: bool,
         /// The cost at which a supplier's goods were ordered. Receipts that state none are booked at it.
         cost?: Option<ItemCost>,
+        /// The goods' lot. Without one, a store's transfer carries the lots that it may have taken.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
+        /// In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_LOTS)))]
+        lots?: Vec<LotUnits>,
     }
 
     /// Ships the goods of a requested transfer.
@@ -58,6 +67,13 @@ open_requests! {
         occurred_at?: Option<Timestamp>,
         /// If given, the request is refused unless this is still the transfer's `version`.
         if_version?: Option<u64>,
+        /// The goods' lot.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
+        /// In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_LOTS)))]
+        lots?: Vec<LotUnits>,
     }
 
     /// Records the receipt of a transfer at its destination.
@@ -79,6 +95,13 @@ open_requests! {
         cost?: Option<ItemCost>,
         /// If given, the request is refused unless this is still the transfer's `version`.
         if_version?: Option<u64>,
+        /// The goods' lot. Defaults to the lots that were shipped or announced.
+        lot?: Option<LotCode>,
+        /// The last day on which the goods may be sold.
+        expires_on?: Option<Date>,
+        /// In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_LOTS)))]
+        lots?: Vec<LotUnits>,
     }
 
     /// Changes an open transfer or delivery. At least one of `expectedAt`, `qty` and `cost` is required.
@@ -129,6 +152,15 @@ impl NewShipment {
     /// # Errors
     /// If the fields contradict each other, or `expectedAt` is not a time.
     pub fn into_command(self) -> Result<Command, String> {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on)
+            .or_several(&self.lots, Some(self.qty.get()))?;
+        if self.requested && !lots.is_empty() {
+            return Err("a request has no lot yet; state it when you ship the goods".to_owned());
+        }
+        Ok(lots.add_to(self.without_lots()?))
+    }
+
+    fn without_lots(self) -> Result<Command, String> {
         let Self { item_id: item, to_store_id: to, qty, at_once, reason, reference, .. } = self;
         let transfer = self.transfer_id.unwrap_or(TransferId::from_uuid(Uuid::nil()));
         let expected_at = time::parse_member("expectedAt", self.expected_at.as_deref())?;
@@ -175,23 +207,30 @@ impl NewShipment {
 
 impl RequestShipment {
     /// Converts the body into its command.
-    #[must_use]
-    pub fn into_command(self, transfer: TransferId) -> Command {
-        Command::from(Action::ShipRequest { transfer, qty: self.qty })
-            .with_options(at_version(dated(self.occurred_at), self.if_version))
+    ///
+    /// # Errors
+    /// If its lots contradict each other or its quantity.
+    pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on).or_several(&self.lots, self.qty)?;
+        let command = Command::from(Action::ShipRequest { transfer, qty: self.qty });
+        Ok(lots.add_to(command.with_options(at_version(dated(self.occurred_at), self.if_version))))
     }
 }
 
 impl TransferReceipt {
     /// Converts the body into its command.
-    #[must_use]
-    pub fn into_command(self, transfer: TransferId) -> Command {
+    ///
+    /// # Errors
+    /// If its lots contradict each other or its quantity.
+    pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
+        let lots = NamedLots::one(self.lot.as_ref(), self.expires_on)
+            .or_several(&self.lots, self.qty.map(Quantity::get))?;
         let mut options = only_if(dated(self.occurred_at), None, self.if_open_qty);
         options.allow_excess = self.allow_excess;
         options.tagged.reporter = self.reporter;
         options.tagged.cost = self.cost.map(Into::into);
-        Command::ReceiveTransfer { transfer, qty: self.qty }
-            .with_options(at_version(options, self.if_version))
+        let command = Command::ReceiveTransfer { transfer, qty: self.qty };
+        Ok(lots.add_to(command.with_options(at_version(options, self.if_version))))
     }
 }
 

@@ -56,7 +56,7 @@ pub const SHIP_TRANSFER: Write<TransferId, RequestShipment, Transfer> =
         .summary("shipTransfer", "Ship a requested transfer, fully or partially")
         .responds("The transfer.")
         .refuses(&[ON_TRANSFER, &[InsufficientStock, QuantityOutOfRange]])
-        .command(|body, transfer| Ok(body.into_command(transfer)));
+        .command(RequestShipment::into_command);
 
 pub const RECEIVE_TRANSFER: Write<TransferId, TransferReceipt, Transfer> =
     route("POST", "/transfers/{transferId}/receive", STOCK, Named)
@@ -69,7 +69,7 @@ pub const RECEIVE_TRANSFER: Write<TransferId, TransferReceipt, Transfer> =
             ON_TRANSFER,
             &[UnknownItem, OverReceipt, RecordChanged, IdempotencyKeyRequired, InvalidCatalogItem],
         ])
-        .command(|body, transfer| Ok(body.into_command(transfer)));
+        .command(TransferReceipt::into_command);
 
 pub const CHANGE_TRANSFER: Write<TransferId, TransferChange, Transfer> =
     route("PATCH", "/transfers/{transferId}", STOCK, Named)

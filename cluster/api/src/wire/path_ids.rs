@@ -54,6 +54,7 @@ path_ids! {
     GroupId: "groupId",
     HoldId: "holdId",
     ItemId: "itemId",
+    holdfast_model::LotCode: "lot",
     OrderId: "orderId",
     StocktakeId: "stocktakeId",
     StoreId: "storeId",

@@ -128,6 +128,9 @@ impl Inventory {
                 self.share_sent_hash(ix, sent, command, last);
             }
         }
+        if request.command.may_name_lots() || (!step.voided.is_empty() && self.has_lots()) {
+            self.record_lots(step, request, first, &mut success);
+        }
         Ok(success)
     }
 

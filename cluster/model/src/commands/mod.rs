@@ -17,6 +17,7 @@
 //! | `reversals` | taking movements back |
 //! | `pairing` | hand-overs, returns and receipts, which several systems may report |
 //! | `events` | sales and other store events, voids, and the reversal command |
+//! | `lots` | the lots that requests name, and their recalls |
 //! | `merging` | merging one item into another |
 //! | `periods` | the time zone, and closing the books |
 //! | `stores` | stores' records, heartbeats and groups |
@@ -36,6 +37,7 @@ pub mod events;
 mod handler;
 pub mod holds;
 pub mod keys;
+pub mod lots;
 pub mod merging;
 pub mod orders;
 pub mod pairing;

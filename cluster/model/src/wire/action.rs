@@ -2,13 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::commands::Handler;
 use crate::commands::catalog::end_launch::EndLaunch;
 use crate::commands::catalog::set_launch::SetLaunch;
 use crate::commands::catalog::set_scale_labels::SetScaleLabels;
 use crate::commands::catalog::set_stop_sale::SetStopSale;
 use crate::commands::keys::expire_secrets::ExpireSecrets;
 use crate::commands::keys::rotate::RotateKey;
+use crate::commands::lots::carry::CarryLots;
+use crate::commands::lots::set_stop_sale::SetLotStopSale;
 use crate::commands::merging::merge::MergeItem;
 use crate::commands::periods::advance::AdvancePeriod;
 use crate::commands::periods::close::ClosePeriod;
@@ -26,6 +27,7 @@ use crate::commands::stores::pause_write_back::PauseWriteBack;
 use crate::commands::stores::put::PutStore;
 use crate::commands::transfers::amend::AmendDelivery;
 use crate::commands::transfers::ship_request::ShipRequest;
+use crate::commands::{Handler, RowName};
 use crate::{
     Actor, AgreedRows, Amount, Command, CommandOptions, ItemId, Merge, OrderId, Owed, PaymentId,
     PeriodAction, Quantity, Reason, RefundId, RunId, ScaleLabel, SecretHash, StoreChange, StoreId,
@@ -173,6 +175,24 @@ pub enum Action {
     SetTimeZone(crate::Reference),
     /// Closes or reopens a period.
     Period(PeriodAction),
+    /// Recalls one lot of an item in every store, or ends its recall.
+    SetLotStopSale {
+        /// The item, which has a catalog entry or a row.
+        item: ItemId,
+        /// The lot, which need not have arrived yet.
+        code: crate::LotCode,
+        /// Why it must not be sold. `None` resumes its sale.
+        reason: Option<Reason>,
+    },
+    /// Writes a row's lots into the ledger again. The leader sends it before a trim.
+    CarryLots {
+        /// The row.
+        row: crate::RowKey,
+        /// The last ledger record that the figures include.
+        as_of: crate::Seq,
+        /// The figures, which `apply` does not read.
+        figures: crate::LetterBody,
+    },
 }
 
 impl From<Action> for Command {
@@ -206,6 +226,8 @@ impl Action {
             | Self::WithdrawAgreement { .. }
             | Self::SetTimeZone(_)
             | Self::Period(_)
+            | Self::SetLotStopSale { .. }
+            | Self::CarryLots { .. }
             | Self::PauseWriteBack { .. } => Accepts::ByTarget,
             Self::SetLaunch { .. }
             | Self::EndLaunch { .. }
@@ -236,7 +258,9 @@ impl Action {
             | Self::SetStopSale { .. }
             | Self::ShipRequest { .. } => 9,
             Self::SetLaunch { .. } | Self::EndLaunch { .. } => 10,
-            Self::SetTimeZone(_) | Self::Period(_) => 11,
+            Self::SetTimeZone(_) | Self::Period(_) | Self::SetLotStopSale { .. } | Self::CarryLots { .. } => {
+                11
+            }
         }
     }
 
@@ -283,6 +307,12 @@ impl Action {
             Self::PauseWriteBack { ref store, paused } => run(&PauseWriteBack { store, paused }),
             Self::PutStore { ref store, ref change } => run(&PutStore { store, change }),
             Self::DeleteStore { ref store } => run(&DeleteStore { store }),
+            Self::SetLotStopSale { ref item, ref code, ref reason } => {
+                run(&SetLotStopSale { item, code, reason: reason.as_ref() })
+            }
+            Self::CarryLots { ref row, as_of, ref figures } => {
+                run(&CarryLots { row: RowName { store: &row.store, item: &row.item }, as_of, figures })
+            }
             Self::SetTimeZone(ref name) => run(&SetTimeZone { name }),
             Self::Period(PeriodAction::Close { through, accepts_loss, ref bounds }) => {
                 run(&ClosePeriod { through, accepts_loss, bounds: bounds.as_ref() })

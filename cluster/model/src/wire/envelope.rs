@@ -5,10 +5,11 @@ use std::sync::Arc;
 use super::qualified::Scope;
 use crate::commands::catalog::stopped_sales::ReportedSale;
 use crate::commands::{Attribution, Timing};
+use crate::types::scans::gs1::may_have_lot;
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{
-    Command, Description, FactKind, ItemRef, OrderAction, ReceiptKind, Refusal, Request, Rerouting, RowKey,
-    RunId, StoreEventKind, StoreId,
+    Command, Description, FactKind, ItemRef, OrderAction, QtyRule, Quantity, ReceiptKind, Refusal, Request,
+    Rerouting, RowKey, RunId, StoreEventKind, StoreId,
 };
 
 /// What a request states besides its command.
@@ -129,6 +130,51 @@ impl Command {
             },
             _ => self.fact().is_some_and(|fact| is_delivery(fact.kind)),
         }
+    }
+
+    /// Whether the command may name lots: in its options, or on a label. It is cheap, because every sale is asked.
+    #[must_use]
+    #[inline]
+    pub fn may_name_lots(&self) -> bool {
+        let (plain, has_option) = match self {
+            Self::Qualified(qualified) => (&qualified.command, qualified.options.tagged.lots.is_some()),
+            plain => (plain, false),
+        };
+        has_option
+            || match plain {
+                Self::RecordSale { item, .. } | Self::Receive { item, .. } => may_have_lot(item.as_str()),
+                Self::Fact(fact) => may_have_lot(fact.item.as_str()),
+                Self::StoreEvent(event) => match &event.kind {
+                    StoreEventKind::Scan { code, .. } => may_have_lot(code.as_str()),
+                    _ => event.items().any(|(named, _)| may_have_lot(named.as_str())),
+                },
+                _ => false,
+            }
+    }
+
+    /// The lots that the command names, in its options or on its labels.
+    #[must_use]
+    pub fn named_lots(&self) -> Vec<crate::Lot> {
+        let stated =
+            self.options().tagged.lots.iter().flat_map(|stated| &stated.lots).map(|(lot, _)| lot.clone());
+        let goods = self.reported_goods().into_iter().flat_map(|(_, goods, _)| goods);
+        stated.chain(goods.filter_map(|(named, _)| named.lot())).collect()
+    }
+
+    /// The store and the goods of a fact or a store event, as they were named, and how their quantities are read. A count has none.
+    pub(crate) fn reported_goods(&self) -> Option<(&StoreId, Vec<(ItemRef, Quantity)>, QtyRule)> {
+        let (store, named, kind) = match self.plain() {
+            Self::StoreEvent(event) => match &event.kind {
+                StoreEventKind::Scan { code, kind } => (&event.store, ItemRef::Code(code.clone()), *kind),
+                kind => {
+                    let goods = event.items().map(|(named, qty)| (named.clone(), qty)).collect();
+                    return Some((&event.store, goods, kind.qty_rule()));
+                }
+            },
+            _ => self.fact().map(|fact| (fact.store, ItemRef::Id(fact.item.clone()), fact.kind))?,
+        };
+        let (FactKind::Sale(qty) | FactKind::Receipt(qty, _)) = kind else { return None };
+        Some((store, vec![(named, qty)], kind.qty_rule()))
     }
 
     /// The sale that the command reports, as its store has named it.

@@ -163,6 +163,8 @@ tagged! {
         53 => pub cost: Option<crate::Cost>,
         /// Whether [`crate::Action::AmendDelivery`] ignores its quantity, and changes only the delivery's other fields.
         54 => pub keeps_qty: bool,
+        /// The lots of the goods. A retry may name others, because a cluster below model version 11 drops them.
+        55 => pub lots: Option<Box<crate::StatedLots>>,
     }
 }
 
@@ -286,6 +288,7 @@ impl Command {
             qty_counts: None,
             letter_cause: None,
             row_receipt: false,
+            lots: None,
             ..options.tagged
         };
         Some(qualified.command.clone().with_options(options))

@@ -134,6 +134,7 @@ impl TaggedOptions {
     const fn model_version(&self) -> u32 {
         if self.cost.is_some()
             || self.keeps_qty
+            || self.lots.is_some()
             || self.if_record_version.is_some()
             || self.refund_failed
             || self.item_patch.is_some()

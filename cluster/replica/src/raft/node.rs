@@ -40,6 +40,7 @@ pub struct RaftNode<H: Host> {
     pub reads: Arc<ReadRounds<H>>,
     pub stop: Arc<Stop>,
     pub files: Files<H>,
+    pub before_trim: std::sync::OnceLock<super::retention::BeforeTrim>,
     /// The term in which the successor of this member's last leadership transfer campaigns.
     pub successor_term: watch::Sender<u64>,
 }

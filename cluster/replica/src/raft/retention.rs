@@ -3,6 +3,7 @@
 //! The ledger is trimmed by age and by size. The archive follows the ledger, however that was trimmed, but keeps every record for
 //! at least the longest of the key, event and ended windows.
 
+use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -24,6 +25,9 @@ const SUBMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most by which records outlive their retention, so that each trim removes many of them. Short retentions get a tenth.
 const MAX_SLACK_MS: u64 = 60 * 60 * 1000;
 
+/// Saves what must outlast a trim of the records before a `Seq`. The trim waits for the next round unless it returns true.
+pub type BeforeTrim = Box<dyn Fn(Seq) -> Pin<Box<dyn Future<Output = bool> + Send>> + Send + Sync>;
+
 /// Trims the ledger and the archive while this member is the leader, until it stops.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     while node.stop.reason().is_none() {
@@ -34,9 +38,15 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
         let (state, now) = (node.state.clone(), node.clock.now());
         let trims = node.files.disk.run(move || [ledger_trim(&state, now), archive_trim(&state, now)]).await;
         // A gap or a lost leadership only delays a trim: the next round tries again.
-        let commands = trims.into_iter().filter_map(|trim| trim.ok().flatten());
-        let mut requests: Vec<Request> =
-            commands.map(|command| Request { command, key: None, actor: None }).collect();
+        let mut requests = Vec::new();
+        for command in trims.into_iter().filter_map(|trim| trim.ok().flatten()) {
+            if let (Command::TrimLedger { before }, Some(prepare)) = (&command, node.before_trim.get())
+                && !prepare(*before).await
+            {
+                continue;
+            }
+            requests.push(Request { command, key: None, actor: None });
+        }
         if !requests.is_empty()
             && let Err(error) = node.submit(&mut requests, SUBMIT_TIMEOUT).await
         {

@@ -24,6 +24,7 @@ mod store_flow;
 
 pub use self::average::Averages;
 pub use self::blocks::{Block, Condensed, PostingSource};
+pub(crate) use self::postings::is_return;
 pub use self::postings::{Poster, Posting};
 pub use self::row_books::RowPeriod;
 pub use self::store_flow::{PeriodQuery, StoreFlow, item_lines, store_period, valued_entry};

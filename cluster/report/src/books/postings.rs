@@ -71,6 +71,14 @@ pub enum Detail {
     MergedFrom(ItemId),
 }
 
+impl Posting {
+    /// Its time and its change, if it concerns the stock on hand.
+    #[must_use]
+    pub fn change_on_hand(&self) -> Option<(UtcMillis, i64)> {
+        (self.column.account() == ON_HAND).then_some((self.at, self.change))
+    }
+}
+
 /// Takes the ledger's movements in order, from any record on.
 #[derive(Default)]
 pub struct Poster {
@@ -78,6 +86,13 @@ pub struct Poster {
 }
 
 impl Poster {
+    /// Like [`Self::add`], and returns only the changes of the stock on hand.
+    pub fn changes(&mut self, movement: &Movement, lookup: &impl Lookup) -> Vec<(UtcMillis, i64)> {
+        let mut changes = Vec::new();
+        self.add(movement, lookup, |_, posting| changes.extend(posting.change_on_hand()));
+        changes
+    }
+
     /// Calls `post` with each posting of a movement, and its store. Those of the stock on hand add up to the change of that.
     pub fn add(
         &mut self,
@@ -211,11 +226,13 @@ fn column_of_count(count: &Count, current: &Movement, lookup: &impl Lookup) -> C
     }
 }
 
+/// Whether a receipt is a customer's return.
+pub fn is_return(receipt: &Movement) -> bool {
+    receipt.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return))
+        || receipt.detail.as_ref().is_some_and(|detail| detail.returned_from.is_some())
+}
+
 fn column_of(movement: &Movement, lookup: &impl Lookup) -> Column {
-    let is_return = || {
-        movement.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return))
-            || movement.detail.as_ref().is_some_and(|detail| detail.returned_from.is_some())
-    };
     let is_excess = || {
         movement.tagged().is_some_and(|tagged| tagged.is_excess)
             || (matches!(movement.cause, Cause::Transfer { .. })
@@ -234,7 +251,7 @@ fn column_of(movement: &Movement, lookup: &impl Lookup) -> Column {
         _ if movement.is_of_negative_balance() => Column::Corrected,
         MovementKind::Adjusted if imports_first_units() => Column::OpeningStock,
         MovementKind::Sold | MovementKind::Confirmed => Column::Sold,
-        MovementKind::Received if is_return() => Column::Returned,
+        MovementKind::Received if is_return(movement) => Column::Returned,
         // Nobody has bought a transfer's excess, and no store has booked it out.
         MovementKind::Received if is_excess() => Column::Corrected,
         MovementKind::Received => Column::Received,

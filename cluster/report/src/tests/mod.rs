@@ -1,6 +1,7 @@
 mod count_list;
 mod item_flow;
 mod losses;
+mod lots;
 mod naive_books;
 mod period;
 mod promises;

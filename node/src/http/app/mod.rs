@@ -52,6 +52,7 @@ struct Inner {
     background_turn: Arc<tokio::sync::Mutex<()>>,
     ledger_summary: Option<Arc<LedgerSummary>>,
     report_turn: Arc<tokio::sync::Mutex<()>>,
+    lot_review: tokio::sync::Mutex<Option<super::write::Reviewed>>,
     references: ReferenceCache,
     lists: ListCache,
     last_backup: LastBackup,
@@ -102,6 +103,7 @@ impl App {
             background_turn: Arc::default(),
             ledger_summary: None,
             report_turn: Arc::default(),
+            lot_review: tokio::sync::Mutex::default(),
             references: ReferenceCache::default(),
             lists: ListCache::default(),
             last_backup: LastBackup::default(),
@@ -259,6 +261,11 @@ impl App {
     /// Reports take turns, so that they occupy one blocking thread.
     pub(crate) fn report_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
         Arc::clone(&self.0.report_turn)
+    }
+
+    /// What the last review of the lots has seen. Its lock lets only one run at a time.
+    pub(crate) fn lot_review(&self) -> &tokio::sync::Mutex<Option<super::write::Reviewed>> {
+        &self.0.lot_review
     }
 
     /// The lock that lets only one background batch run at a time.

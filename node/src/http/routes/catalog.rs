@@ -4,8 +4,8 @@ use axum::extract::{Path, RawPathParams, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{
-    CatalogItem, CatalogPage, CategoryList, ErrorCode, MAX_NAMED_ITEMS, NewScaleLabels, Problem, ScaleLabels,
-    writes,
+    CatalogItem, CatalogPage, CategoryList, ErrorCode, LabelLot, MAX_NAMED_ITEMS, NewScaleLabels, Problem,
+    ScaleLabels, writes,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -24,7 +24,7 @@ use crate::http::paging::{await_scan_turn, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, parse_query_with_lists, search_text};
 use crate::http::reply::{marked_if_replayed, outcome};
 use crate::http::search::ItemSearch;
-use crate::http::write::{BufferedRequest, execute, keyed, path_ids};
+use crate::http::write::{BufferedRequest, execute, keyed, path_ids, today};
 
 const LIST_PARAMETERS: &[&str] = &[
     "code",
@@ -185,6 +185,13 @@ fn by_code(app: &App, code: &Code, items: &ItemSearch<'_>) -> CatalogPage {
     let found = app.replica().read(|it| it.scan(code).filter(|(entry, _)| items.has_text(it, &entry.item)));
     let mut page = CatalogPage::new(found.iter().map(|(entry, _)| entry.into()).collect(), None);
     page.weight_required = matches!(found, Some((_, None)));
+    page.label = code.lot().zip(found.as_ref()).map(|(lot, (entry, _))| {
+        let is_recalled = lot
+            .code
+            .as_ref()
+            .is_some_and(|code| app.replica().read(|it| it.stopped_lot(&entry.item, code).is_some()));
+        LabelLot::new(&lot, is_recalled, today(app.replica()), entry.tagged.min_shelf_life_days)
+    });
     page.code_qty = found.and_then(|(_, qty)| qty);
     page
 }

@@ -31,7 +31,12 @@ pub async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) 
 pub async fn off_sale(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     await_consistency(&app, &parse_query(&uri, &[])?).await?;
     let lists = app.replica().read(|inventory| OffSale::read(inventory, principal.stores()));
-    page_response(&app, lists.item_ids.len() + lists.stores.len() + lists.upcoming.len(), || lists).await
+    page_response(
+        &app,
+        lists.item_ids.len() + lists.stores.len() + lists.upcoming.len() + lists.lots.len(),
+        || lists,
+    )
+    .await
 }
 
 pub async fn directory(State(app): State<App>, uri: Uri) -> HandlerResult {

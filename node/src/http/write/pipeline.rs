@@ -27,7 +27,7 @@ use super::leader::{Attempt, catch_up_as_leader, on_leader, propose};
 use super::request::BufferedRequest;
 use super::withheld::Withheld;
 use super::{
-    admin, cost_dates, count_lookup, dead_letter_share, extreme_values, period_bounds, reserved_store,
+    admin, cost_dates, count_lookup, dead_letter_share, extreme_values, lots, period_bounds, reserved_store,
     retention_floor, version_gate,
 };
 use crate::auth::{Audited, Caller, Principal, check_commands, needs_admin, restrict_replies};
@@ -115,6 +115,7 @@ async fn commit(
         Box::pin(period_bounds::complete(app, action)).await.map_err(refuse)?;
     }
     reserved_store::check(app, &submission.requests).map_err(refuse)?;
+    let needs_lot_review = lots::prepare(app, &mut submission.requests);
     if version_gate::may_be_refused(app, &submission) {
         let deadline = request.deadline(app).map_err(refuse)?;
         refusals
@@ -132,6 +133,9 @@ async fn commit(
         on_leader(app, request, can_repeat, |left| proposal.attempt(left)).await?
     };
 
+    if needs_lot_review {
+        Box::pin(lots::await_review(app)).await;
+    }
     if let Some(caller) = caller {
         restrict_replies(&mut submitted.replies, caller);
     }
@@ -269,6 +273,16 @@ async fn check_and_submit(
         }
     } else {
         app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
+    }
+    let trim =
+        |it: &Request| if let Command::TrimLedger { before } = it.command { Some(before) } else { None };
+    if let Some(before) = requests.iter().filter_map(trim).max() {
+        let unfinished =
+            |_| Problem::new(ErrorCode::Overloaded, "the lots are still being saved for the trim; retry");
+        let carried = tokio::time::timeout_at(deadline, lots::carry_lots(app, before)).await;
+        if let Err(problem) = carried.map_err(unfinished).flatten() {
+            return Attempt::Refused(problem);
+        }
     }
     if requests.iter().any(dead_letter_share::stores_letter) {
         dead_letter_share::submit(app, requests, deadline).await

@@ -40,6 +40,7 @@ pub async fn refusals(
     replica.read(|inventory| {
         patches_as_puts(inventory, &mut submission.requests);
         drop_met_conditions(inventory, &mut submission.requests);
+        drop_lots(inventory, &mut submission.requests);
     });
     let refused = submission.requests.iter().enumerate().filter_map(|(position, request)| {
         let supported = gate(&request.command).filter(|&needed| current < needed)?;
@@ -52,6 +53,17 @@ pub async fn refusals(
         })
     });
     Ok(refused.collect())
+}
+
+/// Drops the lots while `apply` cannot record them, so that the goods are still booked.
+fn drop_lots(inventory: &Inventory, requests: &mut [Request]) {
+    for Request { command, .. } in requests {
+        if command.options().tagged.lots.is_some()
+            && command.needed_model_version() > inventory.model_version()
+        {
+            *command = command.clone().with_tagged(|tagged| tagged.lots = None);
+        }
+    }
 }
 
 /// Checks the records' versions here while `apply` cannot, and drops the conditions that hold.

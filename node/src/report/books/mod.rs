@@ -1,4 +1,5 @@
 //! Keeps the node's books: the [postings](holdfast_report::books) of every movement, by store and by the time at which they occurred.
+//! The [lots](holdfast_report::lots) are kept with them, because they need the same postings.
 //!
 //! The ledger's follower posts each new record, saves the postings every few minutes, and condenses the blocks that have ended. A
 //! request posts what the follower has not reached yet, but only the follower writes. Books that are lost or corrupt are built again.
@@ -13,13 +14,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use holdfast_api::time::rfc3339;
-use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Record, Seq, StoreId, UtcMillis};
+use holdfast_api::{ErrorCode, LotStay, Problem};
+use holdfast_model::{ItemId, LotCode, Record, Seq, StoreId, UtcMillis};
 use holdfast_replica::SLICE_RECORDS;
 use holdfast_replica::storage::block_log::is_corrupt;
 use holdfast_report::books::{
     Averages, Block, Condensed, PeriodQuery, Poster, Posting, PostingSource, RowPeriod, StoreFlow,
 };
+use holdfast_report::lots::{LotBook, stays};
 use parking_lot::Mutex;
 
 use self::store::{Batch, Position, PostingStore, StorePostings};
@@ -47,6 +49,7 @@ pub struct NodeBooks {
 struct OpenBooks {
     store: Arc<PostingStore>,
     poster: Poster,
+    lots: LotBook,
     /// It includes the unsaved postings.
     position: Position,
     unsaved: HashMap<StoreId, BTreeMap<Block, Vec<Posting>>>,
@@ -118,18 +121,59 @@ impl NodeBooks {
     ) -> Result<Vec<RowPeriod>, Problem> {
         let mut flow = StoreFlow::new(store.clone(), query.clone());
         while ledger.with_state(|inventory| flow.load(inventory, ROWS_PER_READ, averages)) {}
-        let (postings, trimmed_until) = loop {
-            let step = self.with_open(ledger, |open| {
-                if open.position.through < flow.through() {
-                    open.read_next(ledger)?;
-                    return Ok(Err(open.position.through));
-                }
-                Ok(Ok((open.postings_of(store), open.position.trimmed_until)))
+        let read = |open: &mut OpenBooks| Ok((open.postings_of(store), open.position.trimmed_until));
+        let (postings, trimmed_until) = self.once_through(ledger, (flow.through(), deadline), read)?;
+        check_not_trimmed(trimmed_until, *query.times.start())?;
+        flow.read(&postings, averages).map_err(|error| problem(&self.failure(error)))
+    }
+
+    /// Calls `work` with the lots and the last record that they include, once that is the last applied one or later.
+    ///
+    /// # Errors
+    /// If the books do not reach it by the `deadline`, or cannot be read.
+    pub fn with_lots<T>(
+        &self,
+        ledger: &impl LedgerSource,
+        deadline: Instant,
+        work: impl FnOnce(&mut LotBook, Seq) -> T,
+    ) -> Result<T, Problem> {
+        self.once_through(ledger, (*ledger.seqs().end(), deadline), |open| {
+            Ok(work(&mut open.lots, open.position.through))
+        })
+    }
+
+    /// Returns a lot's stays, each with its first movement.
+    ///
+    /// # Errors
+    /// As for [`Self::with_lots`].
+    pub fn stays(
+        &self,
+        ledger: &impl LedgerSource,
+        deadline: Instant,
+        lot: (&ItemId, &LotCode),
+    ) -> Result<Vec<(LotStay, Seq)>, Problem> {
+        self.once_through(ledger, (*ledger.seqs().end(), deadline), |open| {
+            Ok(stays(&open.lots, lot, open.store.stays(lot.0, lot.1)?, ledger.now()))
+        })
+    }
+
+    /// Posts the records through `last`, releasing the mutex after each slice, and then calls `work`.
+    fn once_through<T>(
+        &self,
+        ledger: &impl LedgerSource,
+        (last, deadline): (Seq, Instant),
+        work: impl FnOnce(&mut OpenBooks) -> Result<T, SummaryError>,
+    ) -> Result<T, Problem> {
+        let mut work = Some(work);
+        loop {
+            let step = self.with_open(ledger, |open| match work.take_if(|_| open.position.through >= last) {
+                Some(work) => work(open).map(Ok),
+                None => open.read_next(ledger).map(|_| Err(open.position.through)),
             });
             match step.map_err(|error| problem(&error))? {
-                Ok(found) => break found,
-                Err(through) if Instant::now() >= deadline => {
-                    let left = flow.through().0.saturating_sub(through.0);
+                Ok(result) => return Ok(result),
+                Err(through) if through < last && Instant::now() >= deadline => {
+                    let left = last.0 - through.0;
                     let detail = format!(
                         "this node is building its books, and has {left} ledger records left to read; retry"
                     );
@@ -137,9 +181,7 @@ impl NodeBooks {
                 }
                 Err(_) => {}
             }
-        };
-        check_not_trimmed(trimmed_until, *query.times.start())?;
-        flow.read(&postings, averages).map_err(|error| problem(&self.failure(error)))
+        }
     }
 
     fn open_store(&self, ledger: &impl LedgerSource, is_new: bool) -> io::Result<Arc<PostingStore>> {
@@ -200,6 +242,7 @@ impl OpenBooks {
     fn resume(store: Arc<PostingStore>) -> io::Result<Self> {
         let position = store.position()?;
         Ok(Self {
+            lots: store.lots()?,
             store,
             poster: Poster::default(),
             saved: (position.through, Instant::now()),
@@ -219,7 +262,9 @@ impl OpenBooks {
     fn post(&mut self, ledger: &impl LedgerSource, records: &[Record]) -> Result<(), SummaryError> {
         let lookup = LocalLookup::new(ledger, records, None);
         for movement in records.iter().filter_map(Record::movement) {
+            let (has_lots, mut changes) = (self.lots.concerns(movement), Vec::new());
             self.poster.add(movement, &lookup, |store, posting| {
+                changes.extend(posting.change_on_hand().filter(|_| has_lots));
                 self.unsaved
                     .entry(store.clone())
                     .or_default()
@@ -227,6 +272,9 @@ impl OpenBooks {
                     .or_default()
                     .push(posting);
             });
+            if has_lots {
+                self.lots.add(movement, &changes, &lookup);
+            }
         }
         self.position.through = records.last().map_or(self.position.through, Record::seq);
         lookup.finish().inspect_err(|_| self.has_failed = true)
@@ -274,6 +322,7 @@ impl OpenBooks {
         }
         // The block of 1970 has the restatements of opening stock, which belong to the creations of their rows.
         position.blocks.retain(|&block| Some(block) >= oldest || block == Block(0));
+        batch.add_lots(&mut self.lots);
         self.store.save(batch, position)?;
         (self.saved, self.condensed_bytes, self.has_failed) = ((position.through, Instant::now()), 0, false);
         Ok(oldest)

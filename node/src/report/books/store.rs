@@ -4,6 +4,7 @@
 //! |---|---|
 //! | the block, the store, a zero byte, 0 | its [`Condensed`] postings |
 //! | the block, the store, a zero byte, a ledger record | the postings of one save, which end with that record |
+//! | `0xfe`, and a key of the [`LotBook`] | its value |
 //! | `0xff` | the [`Position`] |
 //!
 //! The block comes first, so that new postings do not make a compaction rewrite old ones.
@@ -12,16 +13,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
-use holdfast_model::{Seq, StoreId, UtcMillis, codec};
+use holdfast_model::{ItemId, LotCode, Seq, StoreId, UtcMillis, codec};
 use holdfast_replica::storage::derived_dir;
 use holdfast_replica::storage::derived_tree::DerivedTree;
 use holdfast_report::books::{Block, Condensed, Posting, PostingSource};
+use holdfast_report::lots::{LotBook, ROW_KEYS, Stay, stay_keys};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// Part of the directory's name. A release that computes or encodes postings differently raises it, and so rebuilds them.
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 
+const LOTS_KEY: u8 = 0xfe;
 const POSITION_KEY: u8 = 0xff;
 
 /// How far the postings reach.
@@ -46,6 +49,10 @@ impl Batch {
         self.0.extend(postings.last().map(|last| (key(block, store, last.seq), encode(&postings))));
     }
 
+    pub fn add_lots(&mut self, lots: &mut LotBook) {
+        self.0.extend(lots.take_unsaved().into_iter().map(|(key, value)| (lots_key(&key), value)));
+    }
+
     /// Returns the size of the entry in bytes.
     pub fn add_condensed(&mut self, block: Block, store: &StoreId, condensed: &Condensed) -> usize {
         self.0.entry(key(block, store, Seq(0))).or_insert(encode(condensed)).len()
@@ -63,14 +70,21 @@ fn key(block: Block, store: &StoreId, seq: Seq) -> Vec<u8> {
     [&block_prefix(block)[..], store.as_str().as_bytes(), &[0], &seq.0.to_be_bytes()].concat()
 }
 
+fn lots_key(key: &[u8]) -> Vec<u8> {
+    [&[LOTS_KEY], key].concat()
+}
+
+fn corrupt(error: impl ToString) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, error.to_string())
+}
+
 fn encode(value: &impl Serialize) -> Vec<u8> {
     lz4_flex::block::compress_prepend_size(&codec::encode(value))
 }
 
 fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
-    let corrupt = |error: &dyn ToString| io::Error::new(io::ErrorKind::InvalidData, error.to_string());
-    let bytes = lz4_flex::block::decompress_size_prepended(bytes).map_err(|error| corrupt(&error))?;
-    codec::decode(&bytes).map_err(|error| corrupt(&error))
+    let bytes = lz4_flex::block::decompress_size_prepended(bytes).map_err(corrupt)?;
+    codec::decode(&bytes).map_err(corrupt)
 }
 
 impl PostingStore {
@@ -87,6 +101,23 @@ impl PostingStore {
 
     pub fn position(&self) -> io::Result<Position> {
         Ok(self.get(vec![POSITION_KEY])?.unwrap_or_default())
+    }
+
+    pub fn lots(&self) -> io::Result<LotBook> {
+        let mut lots = LotBook::default();
+        self.0.visit(lots_key(ROW_KEYS.start())..=lots_key(ROW_KEYS.end()), |bytes| {
+            lots.load(bytes).map_err(corrupt)
+        })?;
+        Ok(lots)
+    }
+
+    /// The stays of a lot that its rows have forgotten.
+    pub fn stays(&self, item: &ItemId, code: &LotCode) -> io::Result<Vec<Stay>> {
+        let (keys, mut stays) = (stay_keys(item, code), Vec::new());
+        self.0.visit(lots_key(keys.start())..=lots_key(keys.end()), |bytes| {
+            codec::decode(bytes).map(|it| stays.push(it)).map_err(corrupt)
+        })?;
+        Ok(stays)
     }
 
     pub fn save(&self, mut batch: Batch, position: &Position) -> io::Result<()> {

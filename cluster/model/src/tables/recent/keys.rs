@@ -50,6 +50,9 @@ pub(super) enum HashedKey<'a> {
     Books,
     PeriodTotals(u32, &'a StoreId),
     AverageCosts(u32, u32),
+    LotItem(Option<&'a ItemId>),
+    StoppedLots,
+    LotEvent(u128),
 }
 
 impl HashedKey<'_> {

@@ -78,7 +78,7 @@ pub enum Class {
     Surpluses,
     /// The units that count against launches. They end with their launch, and have no window.
     Launches,
-    /// The time zone and the closed periods, which are kept for good.
+    /// The time zone, the closed periods, the items with lots and the recalled lots, which are kept for good.
     Books,
 }
 
@@ -130,7 +130,7 @@ impl Class {
             Self::Arrivals => "receipts that are checked for a second booking",
             Self::Surpluses => "surpluses that may be unreceived deliveries",
             Self::Launches => "units that count against launches",
-            Self::Books => "closed periods",
+            Self::Books => "closed periods and lots",
             Self::Redated => "counts that a clock correction has moved",
         }
     }
@@ -238,6 +238,9 @@ impl Recent {
             StoredValue::Books(books) => (Class::Books, books.periods.len()),
             StoredValue::Totals(totals) => (Class::Books, 2 * totals.amounts.len()),
             StoredValue::Averages(averages) => (Class::Books, averages.len()),
+            StoredValue::LotItem(_) => (Class::Books, 1),
+            StoredValue::StoppedLots(stops) => (Class::Books, stops.len()),
+            StoredValue::LotEvent(event) => (Class::Documents, event.rows.len()),
             StoredValue::RunChange(encoded) => {
                 (Class::RunChanges, 1 + encoded.as_bytes().len() / RUN_CHANGE_BYTES)
             }

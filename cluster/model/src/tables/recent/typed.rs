@@ -124,6 +124,15 @@ tables! {
     /// By a period's position, a numbered part of its average costs.
     average_costs((u32, u32)) -> Vec<AverageCost> = Averages, |(period, part)| HashedKey::AverageCosts(period, part).hash();
 
+    // Lots.
+
+    /// For an item whose lots a request has named, whether any had a date. `None` stands for any item.
+    lot_items<'k>(Option<&'k ItemId>) -> bool = LotItem, |item| HashedKey::LotItem(item).hash();
+    /// The lots that are under a stop-sale.
+    stopped_lots(()) -> Vec<crate::StoppedLot> = StoppedLots, |()| HashedKey::StoppedLots.hash();
+    /// By its id, an event with lots whose goods another report may book.
+    lot_events(u128) -> LotEvent = LotEvent, |event| HashedKey::LotEvent(event).hash();
+
     // Runs.
 
     /// The first and the last movement of a run.
@@ -164,6 +173,9 @@ pub(super) enum StoredValue {
     Books(Box<crate::Books>),
     Totals(Box<crate::StoreTotals>),
     Averages(Vec<AverageCost>),
+    LotItem(bool),
+    StoppedLots(Vec<crate::StoppedLot>),
+    LotEvent(Box<LotEvent>),
 }
 
 impl StoredValue {
@@ -184,6 +196,14 @@ tagged! {
         2 => pub original: Option<CountTime>,
         3 => pub moved: Option<CountTime>,
     }
+}
+
+/// The rows on which an event has named lots, and whether the ledger has it as voided.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LotEvent {
+    pub event: crate::EventId,
+    pub rows: Vec<RowSlot>,
+    pub is_voided: bool,
 }
 
 /// The history of a row that a merge has removed, kept for late reports.

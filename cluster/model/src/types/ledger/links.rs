@@ -52,6 +52,8 @@ tagged! {
         24 => pub is_excess: bool,
         /// The units in transit from another store that a merge has moved to this row.
         25 => pub merged_in_transit: u64,
+        /// The lots that the request has named.
+        26 => pub lots: Option<Box<crate::LotNote>>,
     }
 }
 
@@ -241,6 +243,12 @@ impl Movement {
     #[must_use]
     pub fn reporter(&self) -> Option<Reporter> {
         self.tagged()?.reporter
+    }
+
+    /// What the movement records about lots, from model version 11 on.
+    #[must_use]
+    pub fn lot_note(&self) -> Option<&crate::LotNote> {
+        self.tagged()?.lots.as_deref()
     }
 
     /// Whether the units left for their supplier.

@@ -3,7 +3,7 @@
 //!
 //! These rules decide what a store event moves, so changing one needs a new model version.
 
-mod gs1;
+pub(crate) mod gs1;
 pub mod identify;
 mod retail;
 pub mod scale_label;

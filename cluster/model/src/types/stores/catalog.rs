@@ -69,6 +69,8 @@ tagged! {
         13 => pub conversion: Option<UnitConversion>,
         /// When the item became an alias, from model version 11 on.
         14 => pub merged_at: Option<UtcMillis>,
+        /// How many days before their date the item's lots go off sale.
+        15 => pub min_shelf_life_days: u32,
     }
 }
 
@@ -124,6 +126,8 @@ tagged! {
         9 => pub replaces_later_costs: bool,
         /// Whether counts with the reason [`UNIT_CONVERSION`] follow, which restate the item's rows in its new unit.
         10 => pub converts_quantities: bool,
+        /// The new minimum shelf life, or 0 for none.
+        11 => pub min_shelf_life_days: Option<u32>,
     }
 }
 
@@ -143,6 +147,7 @@ impl TaggedItem {
         exact_costs: None,
         conversion: None,
         merged_at: None,
+        min_shelf_life_days: 0,
     };
 
     /// Applies the fields that a put states, and keeps the others. `now` is the time of the put.
@@ -160,6 +165,7 @@ impl TaggedItem {
             (Some(cost), Some(from)) => self.set_cost_from(from.min(now), cost),
         }
         Self {
+            min_shelf_life_days: details.min_shelf_life_days.unwrap_or(self.min_shelf_life_days),
             category: details.category.unwrap_or(self.category),
             supplier: details.supplier.unwrap_or(self.supplier),
             attributes: details.attributes.unwrap_or(self.attributes).filter(|pairs| !pairs.is_empty()),
@@ -178,6 +184,7 @@ impl TaggedItem {
             supplier: self.supplier.or(alias.supplier),
             attributes: self.attributes.or(alias.attributes),
             stop_sale: self.stop_sale.or(alias.stop_sale),
+            min_shelf_life_days: self.min_shelf_life_days.max(alias.min_shelf_life_days),
             launch: self.launch.or(alias.launch),
             ..self
         }
@@ -187,7 +194,10 @@ impl TaggedItem {
 impl ItemDetails {
     /// Whether model version 10 would misread the details.
     pub(crate) const fn needs_version_11(&self) -> bool {
-        self.cost_per.is_some() || !self.costs_per.is_empty() || self.converts_quantities
+        self.cost_per.is_some()
+            || !self.costs_per.is_empty()
+            || self.converts_quantities
+            || matches!(self.min_shelf_life_days, Some(1..))
     }
 }
 
@@ -286,4 +296,6 @@ pub enum CatalogRefusal {
     Period(crate::PeriodRefusal),
     /// A transfer of the item between stores, or its receipt, states an invoice cost.
     CostBetweenStores(ItemId),
+    /// [`crate::MAX_STOPPED_LOTS`] lots are under a stop-sale.
+    TooManyStoppedLots,
 }

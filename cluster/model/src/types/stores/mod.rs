@@ -10,6 +10,7 @@ pub mod item_patch;
 pub mod launch;
 mod legacy_letter;
 pub mod letter;
+pub mod lot;
 pub mod merge;
 pub mod period;
 pub mod record;

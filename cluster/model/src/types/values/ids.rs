@@ -241,6 +241,12 @@ text_id!(
 );
 
 text_id!(
+    /// A maker's code for a lot: 1 to 128 bytes of printable Unicode.
+    LotCode,
+    "lot",
+    Rule::UnicodeId
+);
+text_id!(
     /// The id of a group of stores: 1 to 128 bytes of printable Unicode.
     GroupId,
     "groupId",

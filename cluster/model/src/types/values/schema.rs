@@ -13,9 +13,9 @@ use crate::types::values::id_rules::{
 use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
     Actor, Code, CounterId, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId,
-    HoldId, ItemId, ItemName, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place, Quantity,
-    Reason, Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, Strategy,
-    SubscriptionId, TallyId, TransferId, WebhookUrl,
+    HoldId, ItemId, ItemName, LotCode, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place,
+    Quantity, Reason, Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId,
+    Strategy, SubscriptionId, TallyId, TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -36,6 +36,7 @@ schemas! {
     StoreId = id("A store of the chain.", "S1");
     ItemId = id("An item that stores sell.", "SKU-2");
     EventId = id("The id that a store assigned to an event. Unique within the store.", "E-1");
+    LotCode = id("A maker's code for a lot. Letters match in either case.", "L2401");
     GroupId = id("An ordered group of stores.", "north");
     FulfillmentId = id("The caller's id for a shipment or a pick-up. Unique within the order.", "parcel-1");
     ReturnId = id("The caller's id for a return. Unique within the order.", "rma-1");

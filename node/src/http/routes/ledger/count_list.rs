@@ -5,8 +5,8 @@ use std::time::Instant;
 use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::routes::CountListRoute;
-use holdfast_api::{CountList, RankBy};
-use holdfast_http::query::id;
+use holdfast_api::{CountList, Problem, RankBy};
+use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
@@ -27,6 +27,18 @@ pub fn routes() -> Routes<App> {
     Routes::of(|CountListRoute::Get| endpoint(count_list))
 }
 
+/// The length of a store's list for one day, which a request's `limit` can state.
+pub(super) fn daily_limit(app: &App, store: &StoreId, params: &Params) -> Result<usize, Problem> {
+    match params.number("limit")? {
+        None => {
+            let rows = app.replica().read(|inventory| inventory.store_row_count(store));
+            Ok(rows.div_ceil(100).clamp(MIN_DEFAULT_ROWS, CountList::MAX_ROWS))
+        }
+        Some(limit) if (1..=CountList::MAX_ROWS as u64).contains(&limit) => Ok(limit as usize),
+        Some(limit) => Err(malformed(format!("limit must be 1 to {}, got {limit}", CountList::MAX_ROWS))),
+    }
+}
+
 async fn count_list(
     State(app): State<App>,
     Path(store): Path<String>,
@@ -35,23 +47,17 @@ async fn count_list(
 ) -> HandlerResult {
     let store: StoreId = id(&store)?;
     let params = parse_query(&uri, &["limit", "rankBy"])?;
-    let limit = params.number("limit")?;
-    if let Some(limit) = limit.filter(|limit| !(1..=CountList::MAX_ROWS as u64).contains(limit)) {
-        return Err(malformed(format!("limit must be 1 to {}, got {limit}", CountList::MAX_ROWS)).into());
-    }
     let orders = [RankBy::Units, RankBy::Value].map(|order| (order.name(), order));
     let rank_by = choice(&params, "rankBy", orders)?.unwrap_or_default();
     if rank_by == RankBy::Value {
         principal.may_see_costs("rankBy=VALUE")?;
     }
     await_consistency(&app, &params).await?;
+    let limit = daily_limit(&app, &store, &params)?;
     check_known(&app, &store)?;
 
     let (replica, summary) = (app.replica().clone(), summary_of(&app)?);
     let (last, began) = (replica.applied_seq(), Instant::now());
-    let rows = replica.read(|inventory| inventory.store_row_count(&store));
-    let limit = limit
-        .map_or_else(|| rows.div_ceil(100).clamp(MIN_DEFAULT_ROWS, CountList::MAX_ROWS), |it| it as usize);
     let turn = tokio::time::timeout(app.request_timeout(), app.report_turn().lock_owned()).await;
     let turn = turn.map_err(|_| busy())?;
     let read = blocking(move || {

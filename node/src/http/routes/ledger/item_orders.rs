@@ -1,16 +1,17 @@
 //! Lists the open and the shipped orders of an item, so that a recall can reach their buyers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::time::{self, rfc3339};
-use holdfast_api::{ItemOrder, ItemOrderPage, Problem};
+use holdfast_api::{ItemOrder, ItemOrderPage, LotStay, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_model::{
-    CatalogRefusal, Cause, History, HoldView, Inventory, ItemId, ItemUnits, Movement, MovementKind,
+    CatalogRefusal, Cause, History, HoldView, Inventory, ItemId, ItemUnits, LotCode, Movement, MovementKind,
     OrderQuery, OrderSelection, Refusal, RowKey, Seq, UtcMillis,
 };
 use holdfast_replica::Replica;
@@ -64,9 +65,50 @@ impl Goods {
     }
 }
 
+/// Where and when a lot may have been on the shelf.
+struct LotFilter {
+    code: LotCode,
+    stays: BTreeMap<String, Vec<RangeInclusive<UtcMillis>>>,
+}
+
+impl LotFilter {
+    fn of(all: &[LotStay], code: LotCode) -> Self {
+        let mut stays = BTreeMap::<_, Vec<_>>::new();
+        for stay in all {
+            let until = stay.until.as_deref().and_then(time::parse).unwrap_or(UtcMillis::LATEST);
+            stays
+                .entry(stay.store_id.to_string())
+                .or_default()
+                .push(time::parse(&stay.from).unwrap_or_default()..=until);
+        }
+        Self { code, stays }
+    }
+
+    fn may_have(&self, store: &str, at: UtcMillis) -> bool {
+        self.stays.get(store).is_some_and(|stays| stays.iter().any(|stay| stay.contains(&at)))
+    }
+
+    /// When the lot first came to a store, if it ever did.
+    fn arrival(&self, store: &str) -> Option<UtcMillis> {
+        self.stays.get(store)?.iter().map(|stay| *stay.start()).min()
+    }
+
+    /// Whether `sale` may have been of the lot. It was not if it names other lots for all of its units.
+    fn covers(&self, sale: &Movement) -> bool {
+        let named = sale.lot_note().map_or(&[][..], |note| &note.lots);
+        let others = named.iter().filter(|(lot, _)| lot.code.is_some() && !lot.has_code(&self.code));
+        others.map(|(_, qty)| qty).sum::<u64>() < sale.qty.unsigned_abs()
+            && self.may_have(sale.store.as_str(), occurred_at(sale))
+    }
+}
+
+fn occurred_at(sale: &Movement) -> UtcMillis {
+    sale.fact().and_then(|fact| fact.occurred_at).unwrap_or(sale.at_utc)
+}
+
 pub async fn list(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
     let item: ItemId = id(&item)?;
-    let params = parse_query(&uri, &["stage", "since", "after", "limit"])?;
+    let params = parse_query(&uri, &["stage", "lot", "since", "after", "limit"])?;
     let is_shipped = choice(&params, "stage", [("OPEN", false), ("SHIPPED", true)])?.unwrap_or(false);
     let since = time::parse_member("since", params.text("since")).map_err(malformed)?;
     if since.is_some() && !is_shipped {
@@ -75,10 +117,16 @@ pub async fn list(State(app): State<App>, Path(item): Path<String>, uri: Uri) ->
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     let goods = app.replica().read(|inventory| Goods::of(inventory, &item))?;
+    let lot = match params.id::<LotCode>("lot")? {
+        Some(code) => Some(LotFilter::of(&super::lots::stays(&app, &item, &code).await?, code)),
+        None => None,
+    };
     let page = if is_shipped {
-        shipped_orders(&app, goods, since, after, limit).await?
+        shipped_orders(&app, goods, (since, lot), after, limit).await?
     } else {
-        open_orders(&app, &goods, after, limit).await?
+        let mut page = open_orders(&app, &goods, after, limit).await?;
+        page.orders.retain(|it| lot.as_ref().is_none_or(|lot| lot.may_have(&it.store_id, UtcMillis::LATEST)));
+        page
     };
     page_response(&app, page.orders.len(), || page).await
 }
@@ -109,7 +157,7 @@ async fn open_orders(
 async fn shipped_orders(
     app: &App,
     goods: Goods,
-    since: Option<UtcMillis>,
+    (since, lot): (Option<UtcMillis>, Option<LotFilter>),
     after: Option<u64>,
     limit: usize,
 ) -> Result<ItemOrderPage, Problem> {
@@ -117,7 +165,7 @@ async fn shipped_orders(
     let (replica, timeout, items) = (app.replica().clone(), app.request_timeout(), goods.sources.clone());
     let read = blocking(move || {
         let _turn = turn;
-        read_sales(&replica, timeout, &items, since, after, limit)
+        read_sales(&replica, timeout, &items, (since, lot.as_ref()), after, limit)
     });
     let (sales, mut page) = read.await??;
     let entries = |history: &History<'_>| {
@@ -139,7 +187,7 @@ fn read_sales(
     replica: &Replica,
     timeout: Duration,
     items: &[ItemId],
-    since: Option<UtcMillis>,
+    (since, lot): (Option<UtcMillis>, Option<&LotFilter>),
     after: Option<u64>,
     limit: usize,
 ) -> Result<(Vec<Movement>, ItemOrderPage), Problem> {
@@ -163,7 +211,10 @@ fn read_sales(
         heads[0].1 = seq;
     }
     let (mut sales, mut of_tills, mut reversed) = (Vec::new(), 0, BTreeSet::new());
-    let of_row = |(_, last): (RowKey, Seq)| chains.ending_at(last).take_while(|it| since <= Some(it.at_utc));
+    let of_row = |(row, last): (RowKey, Seq)| {
+        let since = since.max(lot.map(|lot| lot.arrival(row.store.as_str()).unwrap_or(UtcMillis::LATEST)));
+        chains.ending_at(last).take_while(move |it| since <= Some(it.at_utc))
+    };
     for (read, movement) in heads.into_iter().flat_map(of_row).enumerate() {
         if sales.len() - of_tills == limit
             || of_tills == TILL_SALES_PER_PAGE
@@ -175,6 +226,7 @@ fn read_sales(
         reversed.extend(movement.reversal().map(|reversal| reversal.of));
         if matches!(movement.kind, MovementKind::Confirmed | MovementKind::Sold)
             && !reversed.contains(&movement.seq)
+            && lot.is_none_or(|lot| lot.covers(&movement))
         {
             of_tills += usize::from(movement.kind == MovementKind::Sold);
             sales.push(movement);
@@ -215,6 +267,6 @@ fn entry_of(history: &History<'_>, goods: &Goods, sale: &Movement) -> Option<Ite
             entry
         }
     };
-    entry.shipped_at = Some(rfc3339(sale.fact().and_then(|fact| fact.occurred_at).unwrap_or(sale.at_utc)));
+    entry.shipped_at = Some(rfc3339(occurred_at(sale)));
     Some(entry)
 }

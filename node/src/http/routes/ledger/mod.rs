@@ -3,6 +3,7 @@
 mod agreements;
 mod count_list;
 mod item_orders;
+mod lots;
 mod movements;
 mod periods;
 mod report;
@@ -21,6 +22,7 @@ pub fn routes() -> Routes<App> {
         .merge(agreements::routes())
         .merge(run_changes::routes())
         .merge(count_list::routes())
+        .merge(lots::routes())
         .merge(periods::routes())
         .merge(report::routes())
         .merge(stock_reports::routes())
