@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use holdfast_api::CatalogItem;
-use holdfast_sdk::model::{STOPPED_ITEM_SOLD, UNEXPLAINED_STOCK, Unit};
+use holdfast_sdk::model::{EXPIRED_LOT_SOLD, STOPPED_ITEM_SOLD, STOPPED_LOT_SOLD, UNEXPLAINED_STOCK, Unit};
 use serde_json::Value;
 use tokio::time::Instant;
 
@@ -142,7 +142,10 @@ impl Names {
             return;
         }
         // The sale is booked, so the balance is exact.
-        if event["notice"] == STOPPED_ITEM_SOLD {
+        if [STOPPED_ITEM_SOLD, STOPPED_LOT_SOLD, EXPIRED_LOT_SOLD]
+            .iter()
+            .any(|cause| event["notice"] == *cause)
+        {
             return;
         }
         self.0.extend(names_in(&event));

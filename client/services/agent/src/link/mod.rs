@@ -9,6 +9,7 @@ mod gaps;
 mod heartbeat;
 mod overtake;
 mod paired;
+mod recalls;
 mod restored_counts;
 mod reused_ids;
 mod waiting;
@@ -32,6 +33,7 @@ pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
     tasks.spawn(deliver::run(app.clone()));
     tasks.spawn(follow::run(app.clone()));
     tasks.spawn(overtake::run(app.clone()));
+    tasks.spawn(recalls::run(app.clone()));
 }
 
 async fn pause_after_failure() {

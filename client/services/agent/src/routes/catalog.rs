@@ -16,6 +16,7 @@ use crate::storage::View;
 pub async fn find(State(app): State<App>, uri: Uri) -> HandlerResult {
     let code = Params::of(&uri, &["code", "limit"]).and_then(|params| params.id::<Code>("code"));
     let Ok(Some(code)) = code else { return relay(&app, &uri).await };
+    let now_ms = app.clock.now_ms();
     let page = read(&app, move |view| {
         let Some(found) = view.scan(code.as_str(), true, None)? else {
             return Ok(CatalogPage::new(Vec::new(), None));
@@ -23,6 +24,7 @@ pub async fn find(State(app): State<App>, uri: Uri) -> HandlerResult {
         let mut page = CatalogPage::new(local_entry(view, &found.item)?.into_iter().collect(), None);
         page.code_qty = found.code_qty();
         page.weight_required = page.code_qty.is_none();
+        page.label = view.label(code.as_str(), true, now_ms)?;
         Ok(page)
     });
     Ok(json(200, &page.await?))

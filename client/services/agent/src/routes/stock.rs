@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem, StopSale};
+use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, LabelLot, Problem, StopSale};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -37,10 +37,12 @@ struct RowBody {
     sale_stopped: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     stop_sale: Option<StopSale>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    label: Option<LabelLot>,
 }
 
 impl RowBody {
-    fn new(store: &StoreId, local: LocalRow) -> Self {
+    fn new(store: &StoreId, local: LocalRow, label: Option<LabelLot>) -> Self {
         Self {
             store_id: store.clone(),
             on_hand: local.row.on_hand(),
@@ -53,6 +55,7 @@ impl RowBody {
             stop_sale: local.stop_sale,
             item_id: local.item,
             row: local.row,
+            label,
         }
     }
 }
@@ -108,6 +111,7 @@ pub async fn row(
         Ok(item) => (item.to_string(), false),
         Err(invalid) => (Code::new(&text).map_err(|_| invalid)?.to_string(), true),
     };
+    let now_ms = app.clock.now_ms();
     let find = move |view: &View| {
         let (item, _) = view.identify(&text, is_code, None)?;
         let advice = match view.catalog_item(&item)? {
@@ -117,9 +121,10 @@ pub async fn row(
             Some(entry) if !entry.tracked => "; it is untracked, so its events move nothing",
             _ => "",
         };
-        Ok((view.row(&item)?, view.stop_sale(&item)?, item, advice))
+        Ok((view.row(&item)?, view.stop_sale(&item)?, view.label(&text, is_code, now_ms)?, item, advice))
     };
-    let (((row, stop_sale, item, advice), context), store) = (read(&app, find).await?, &app.config.store);
+    let (((row, stop_sale, label, item, advice), context), store) =
+        (read(&app, find).await?, &app.config.store);
     let Some(row) = row else {
         let mut problem =
             Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}{advice}"));
@@ -128,6 +133,9 @@ pub async fn row(
             problem.detail += &format!("; its sale is stopped: {}", stop.reason);
             problem = problem.with("saleStopped", true).with("stopSale", json!(stop));
         }
+        if let Some(label) = label {
+            problem = problem.with("label", json!(label));
+        }
         return Err(problem
             .with("rows", json!([{"storeId": store, "itemId": item}]))
             .with("seq", context.seq)
@@ -135,7 +143,7 @@ pub async fn row(
             .with("lagMs", context.lag_ms)
             .into());
     };
-    Ok(json(200, &Dated { body: RowBody::new(store, row), context }))
+    Ok(json(200, &Dated { body: RowBody::new(store, row, label), context }))
 }
 
 pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
@@ -150,11 +158,15 @@ pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -
     let passes = move |LocalRow { row, stop_sale, .. }: &LocalRow| {
         (!only_low || (row.is_low() && stop_sale.is_none())) && (!only_oversold || row.is_oversold())
     };
+    let now_ms = app.clock.now_ms();
     let find = move |view: &View| match code {
-        Some(code) => Ok(Vec::from_iter(view.row(&view.identify(code.as_str(), true, None)?.0)?)),
-        None => view.rows(&prefix, &after, limit + 1, passes),
+        Some(code) => {
+            let row = view.row(&view.identify(code.as_str(), true, None)?.0)?;
+            Ok((Vec::from_iter(row), view.label(code.as_str(), true, now_ms)?))
+        }
+        None => Ok((view.rows(&prefix, &after, limit + 1, passes)?, None)),
     };
-    let ((mut rows, context), store) = (read(&app, find).await?, &app.config.store);
+    let (((mut rows, label), context), store) = (read(&app, find).await?, &app.config.store);
     let next = (rows.len() > limit).then(|| rows[limit - 1].item.clone());
     rows.truncate(limit);
 
@@ -164,9 +176,11 @@ pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -
         store_id: &'a StoreId,
         rows: Vec<RowBody>,
         next: Option<String>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        label: Option<LabelLot>,
     }
-    let rows = rows.into_iter().map(|row| RowBody::new(store, row)).collect();
-    Ok(json(200, &Dated { body: Page { store_id: store, rows, next }, context }))
+    let rows = rows.into_iter().map(|row| RowBody::new(store, row, None)).collect();
+    Ok(json(200, &Dated { body: Page { store_id: store, rows, next, label }, context }))
 }
 
 /// Reads many items, each named by its id or its barcode.
@@ -179,7 +193,8 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
         let detail = format!("this agent serves only store {}; name it in storeIds", app.config.store);
         return Err(Problem::new(ErrorCode::Forbidden, detail).into());
     }
-    let due = query.accepted_times(UtcMillis(app.clock.now_ms()))?;
+    let now_ms = app.clock.now_ms();
+    let due = query.accepted_times(UtcMillis(now_ms))?;
     let (items, stores) = query.resolve(|_| None)?;
     stores.iter().try_for_each(|store| check_store(&app, store))?;
     let find = move |view: &View| {
@@ -189,10 +204,11 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
                     .accepting(due.as_ref().filter(|_| !row.retired))
             }))
         };
-        let mut stopped = BTreeSet::new();
+        let (mut stopped, mut labels) = (BTreeSet::new(), BTreeMap::new());
         let of_item = |named: &ItemId| {
             let (item, _) = view.identify(named.as_str(), false, None)?;
             stopped.extend(view.stop_sale(&item)?.map(|_| named.clone()));
+            labels.extend(view.label(named.as_str(), false, now_ms)?.map(|label| (named.to_string(), label)));
             let parts = view.limiting_parts(item.clone())?;
             if parts[0].0 == item {
                 return of_row(&item);
@@ -201,12 +217,22 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
             Ok(PairAvailability::of_kit(parts.collect::<rusqlite::Result<Vec<_>>>()?.into_iter()))
         };
         let pairs = items.iter().map(of_item).collect::<rusqlite::Result<Vec<_>>>()?;
-        Ok((items, pairs, stopped))
+        Ok((items, pairs, stopped, labels))
     };
-    let ((items, pairs, stopped), context) = read(&app, find).await?;
+    let ((items, pairs, stopped, labels), context) = read(&app, find).await?;
     let not_open = BTreeMap::from_iter(context.trading_state.map(|state| (app.config.store.clone(), state)));
     let mut availability =
         Availability::of(context.seq, items, &stores, pairs).with_off_sale(&stopped, &not_open);
     availability.lag_ms = Some(context.lag_ms);
-    Ok(json(200, &availability))
+    if labels.is_empty() {
+        return Ok(json(200, &availability));
+    }
+    // Only an agent takes barcodes here, so the API's type has no such member.
+    let mut body = json!(availability);
+    for item in body["items"].as_array_mut().into_iter().flatten() {
+        if let Some(label) = item["itemId"].as_str().and_then(|named| labels.get(named)) {
+            item["label"] = json!(label);
+        }
+    }
+    Ok(json(200, &body))
 }

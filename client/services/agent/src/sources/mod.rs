@@ -29,6 +29,8 @@ use crate::tills::survey::ColumnSurvey;
 const DRAINED_CHECK_INTERVAL: Duration = Duration::from_millis(20);
 /// Each contact corrects the agent's clock a little, which [`drained`] waits out.
 const MAX_CLOCK_CORRECTION_MS: i64 = 5000;
+/// How long after a row its unreadable lot or date is a warning. It outlasts a nightly export, and one typo does not stay for ever.
+const LOT_WARNING_MS: i64 = 2 * 86_400_000;
 /// The part of a source under which the view notes that it has produced a valid event. No file has this name.
 const HAS_WORKED: &str = "/worked";
 const ALL_INVALID: &str = "no row is a valid event, so check the source's settings";
@@ -107,6 +109,8 @@ async fn report(app: &App, source: &Source, started_ms: i64, result: Result<(), 
         .filter(|_| result.is_ok())
         .map(|it| format!("source {}: rows in doubt are not booked, because {it}", source.name));
     app.set_warning(&format!("{}/columns", source.name), warning);
+    let lots = app.surveys.lock().get(&source.name).and_then(|it| it.lot_fault(started_ms - LOT_WARNING_MS));
+    app.set_warning(&format!("{}/lots", source.name), lots.map(|it| format!("source {}: {it}", source.name)));
     if let Some(status) = app.sources.lock().get_mut(&source.name) {
         match &result {
             Ok(()) if status.error.is_some() => {

@@ -42,6 +42,9 @@ pub struct RowHashes {
     pub kind: Option<u64>,
     /// The unused cells that name its till or its receipt.
     pub origin: Option<u64>,
+    /// It tells two lines of one receipt apart, but changing it edits nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lot: Option<u64>,
 }
 
 /// Where a booked row came from, and what has become of it.

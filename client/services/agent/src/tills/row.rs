@@ -1,7 +1,7 @@
 //! What a row of a till means. It does not depend on the catalog, so a row reads the same whenever it is read.
 
-use holdfast_api::time;
-use holdfast_sdk::model::{QtyCounts, UtcMillis};
+use holdfast_api::{Date, LotUnits, time};
+use holdfast_sdk::model::{Lot, QtyCounts, UtcMillis};
 use serde::Deserialize;
 use serde_json::value::to_raw_value;
 use serde_json::{Map, Value, json};
@@ -11,7 +11,7 @@ use super::values::Decimal;
 use crate::input::Input;
 
 /// The members of an event that are no part of its row's identity, so that adding their settings books nothing again.
-pub const ANNOTATIONS: [&str; 3] = ["orderReference", "qtyCounts", "toSupplier"];
+pub const ANNOTATIONS: [&str; 6] = ["orderReference", "qtyCounts", "toSupplier", "lot", "expiresOn", "lots"];
 
 /// The member of a row's [`Fields`] that has the texts of its `ZEROFILL` columns. It is no part of the row's identity, because
 /// released agents read those columns as numbers.
@@ -50,6 +50,17 @@ pub enum Quantities {
     Whole,
 }
 
+/// What a row says about its lots.
+#[derive(Debug, Clone, Default)]
+pub struct RowLots {
+    /// The lot of all its units.
+    pub one: Option<Lot>,
+    /// The `lots` of a line of JSON.
+    pub several: Vec<LotUnits>,
+    /// Why a lot or a date was left out.
+    pub fault: Option<String>,
+}
+
 /// An event with its quantity as the till wrote it.
 #[derive(Debug, Clone)]
 pub struct TillEvent {
@@ -65,6 +76,7 @@ pub struct TillEvent {
     pub qty_counts: Option<QtyCounts>,
     /// Whether the units of a `WASTE` went back to their supplier.
     pub(super) to_supplier: bool,
+    pub(super) lots: RowLots,
     /// Whether it is dated at a midnight that may stand for its whole day.
     pub(super) is_at_midnight: bool,
     /// The item's id or code with the leading zeros that `members` lacks.
@@ -104,6 +116,8 @@ impl TillEvent {
     /// The same event with another quantity, in millionths.
     pub fn with_quantity(&self, millionths: i64) -> Self {
         let mut event = self.clone();
+        // They divide the old quantity.
+        event.lots.several.clear();
         if let Some((quantity, pointer)) = &mut event.quantity {
             *quantity = quantity.with_millionths(millionths);
             if let Some(member) = event.members.pointer_mut(pointer) {
@@ -138,6 +152,7 @@ impl TillEvent {
             order_reference: None,
             qty_counts: None,
             to_supplier: false,
+            lots: RowLots::default(),
             ..self.clone()
         }
     }
@@ -145,6 +160,13 @@ impl TillEvent {
     /// The hash of everything but the id.
     pub fn content_hash(&self) -> u64 {
         content_hash(&self.members)
+    }
+
+    /// The hash of its lot, if it has one. It is stored, so it must not change.
+    pub fn lot_hash(&self) -> Option<u64> {
+        let Lot { code, expires_on } = self.lots.one.as_ref()?;
+        let code = code.as_ref().map(|code| code.as_str().to_ascii_uppercase());
+        Some(content_hash(&json!([code, expires_on])))
     }
 
     pub fn to_json(&self) -> Value {
@@ -167,6 +189,11 @@ impl TillEvent {
             event["toSupplier"] = true.into();
         }
         if let Some(members) = event.as_object_mut() {
+            let Lot { code, expires_on } = self.lots.one.clone().unwrap_or_default();
+            members.extend(code.map(|code| ("lot".to_owned(), json!(code))));
+            members.extend(expires_on.map(|day| ("expiresOn".to_owned(), json!(Date(day)))));
+            let several = Some(&self.lots.several).filter(|lots| !lots.is_empty());
+            members.extend(several.map(|lots| ("lots".to_owned(), json!(lots))));
             for name in ["reason", "reference", "orderReference"] {
                 let text = members.remove(name).and_then(|text| single_line(text.as_str()?));
                 members.extend(text.map(|text| (name.to_owned(), text.into())));

@@ -27,6 +27,8 @@ pub struct ColumnSurvey {
     has_times: bool,
     orders: Option<OrderColumn>,
     pub signs: Signs,
+    /// The time of the newest row whose lot or date was left out, and why.
+    lot_fault: Option<(i64, String)>,
 }
 
 /// An unused column that is named like an order's number.
@@ -46,6 +48,7 @@ impl ColumnSurvey {
             has_times: false,
             orders: None,
             signs: Signs::default(),
+            lot_fault: None,
         }
     }
 
@@ -53,6 +56,8 @@ impl ColumnSurvey {
         let Row::Event(event) = row else { return };
         self.has_times |= !event.is_at_midnight;
         self.signs.add(mapping, row);
+        self.lot_fault =
+            self.lot_fault.take().max(event.lots.fault.clone().map(|it| (event.occurred_ms, it)));
         if let Some(name) = mapping.ignored_order_column(&event.fields).filter(|_| event.kind() == "SALE") {
             let value = text_of(&event.fields, name);
             let is_web = |text: &str| ["web", "online"].iter().any(|word| key(text).contains(word));
@@ -111,7 +116,13 @@ impl ColumnSurvey {
                  columns.orderReference = {column}"
             )
         });
-        self.signs.doubts(1).into_iter().chain(own_orders).collect()
+        self.signs.doubts(1).into_iter().chain(own_orders).chain(self.lot_fault(i64::MIN)).collect()
+    }
+
+    /// Says why a row from `since_ms` on has lost its lot or its date.
+    pub fn lot_fault(&self, since_ms: i64) -> Option<String> {
+        let (_, fault) = self.lot_fault.as_ref().filter(|(at_ms, _)| *at_ms >= since_ms)?;
+        Some(format!("rows are booked without their lot or date, because {fault}"))
     }
 
     /// Turns a row into an invalid one if an undecided column may change what it books. Returns whether it did.

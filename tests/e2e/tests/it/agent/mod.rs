@@ -5,6 +5,7 @@ mod databases;
 mod disk;
 mod exports;
 mod folders;
+mod lots;
 mod migration;
 mod misspelt_store;
 mod off_sale;

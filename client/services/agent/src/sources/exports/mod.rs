@@ -89,7 +89,7 @@ impl<'a> Export<'a> {
             Row::Event(event) => {
                 self.has_own_ids |= line.mapping.event_id(line.fields).is_some();
                 self.has_references |= event.reference().is_some();
-                if !self.ids.insert(xxh3_64(event.id.as_bytes())) {
+                if !self.ids.insert(xxh3_64(event.id.as_bytes()) ^ event.lot_hash().unwrap_or(0)) {
                     self.doubts.entry(Doubt::RepeatedId).or_insert_with(|| repeated_id(&event.id));
                 }
             }
@@ -166,7 +166,16 @@ impl<'a> Export<'a> {
             None => {
                 // With other content the id stays, so that the cluster refuses a row that has only been read with other settings.
                 let is_voided = |it: &FileRow| it.trace.as_ref().is_some_and(|it| it.replaced_in.is_some());
-                if same_id.iter().any(|it| it.content == hashes.content || is_voided(it)) {
+                // A till may split a line by lot, and keep its number.
+                let is_other_lot = |it: &FileRow| {
+                    it.trace.as_ref().is_some_and(|Trace { row, file, .. }| {
+                        (row.occurred_ms, row.item) == (hashes.occurred_ms, hashes.item)
+                            && row.lot != hashes.lot
+                            && (file == self.name || row.lot.and(hashes.lot).is_some())
+                    })
+                };
+                if same_id.iter().any(|it| it.content == hashes.content || is_voided(it) || is_other_lot(it))
+                {
                     event.id = self.revision_id(&event.id, 0)?;
                 }
                 Verdict::New(None)

@@ -30,7 +30,7 @@ pub enum Pairing {
     MayRepeat(FileRow),
     /// It has other goods, or none.
     Replaces(FileRow),
-    /// An earlier row of this file has its own id and its content. The number counts them.
+    /// An earlier row of this file has its own id, its content and its lot. The number counts them.
     RepeatsId(usize),
 }
 
@@ -61,6 +61,7 @@ impl Export<'_> {
             item: hash(&item),
             kind,
             origin,
+            lot: if let Row::Event(event) = &line.row { event.lot_hash() } else { None },
         })
     }
 
@@ -137,8 +138,13 @@ impl Export<'_> {
         });
         earlier.sort_by_key(|known| (replaced_in(known).is_some(), relation(known)));
         let is_other_origin = |row: &RowHashes, trace: &Trace| {
-            row.origin.zip(trace.row.origin).is_some_and(|(one, other)| one != other)
-                && !overlaps[&trace.series].is_evident_repeat
+            let (overlap, differs) = (&overlaps[&trace.series], |(one, other): (u64, u64)| one != other);
+            // A file that repeats no other row continues the receipt. One that does has corrected the lot.
+            let is_other_lot = row.lot.zip(trace.row.lot).is_some_and(differs)
+                && trace.file != name
+                && overlap.shared <= usize::from(row.content == trace.row.content);
+            is_other_lot
+                || (row.origin.zip(trace.row.origin).is_some_and(differs) && !overlap.is_evident_repeat)
         };
         let has_same_id = |row: &RowHashes, known: &FileRow| {
             row.id == known.trace.as_ref().map_or_else(|| xxh3_64(known.event_id.as_bytes()), |it| it.row.id)
@@ -212,8 +218,8 @@ impl Export<'_> {
         for (at, (index, row)) in
             rows.iter().enumerate().filter(|(_, (_, row))| has_own_ids && row.kind.is_some())
         {
-            let equal =
-                rows[..at].iter().filter(|(_, it)| (it.id, it.content) == (row.id, row.content)).count();
+            let is_equal = |it: &RowHashes| (it.id, it.content, it.lot) == (row.id, row.content, row.lot);
+            let equal = rows[..at].iter().filter(|(_, it)| is_equal(it)).count();
             if equal > 0 {
                 pairings.insert(*index, Pairing::RepeatsId(equal));
             }

@@ -12,9 +12,9 @@ pub struct StreamPosition {
     /// `None` until the first line.
     token: Option<String>,
     load: Option<Load>,
-    /// An agent of release 0.4 has dropped the stop-sales from the entries that it received, so its catalog is loaded again.
+    /// An agent up to release 0.6 has dropped `minShelfLifeDays` from the entries that it received, so its catalog is loaded again.
     #[serde(default)]
-    keeps_stop_sales: bool,
+    keeps_shelf_lives: bool,
 }
 
 /// A load that is incomplete. Look-ups use the previous copy meanwhile.
@@ -33,7 +33,7 @@ impl View {
         now_ms: i64,
     ) -> rusqlite::Result<CopyStart> {
         let known = self.state.stream.as_ref().filter(|it| it.epoch == *epoch && !must_reload);
-        if let Some(token) = known.filter(|it| it.keeps_stop_sales).and_then(|it| it.token.clone()) {
+        if let Some(token) = known.filter(|it| it.keeps_shelf_lives).and_then(|it| it.token.clone()) {
             return Ok(CopyStart::Resume(token));
         }
         let wants_rows = must_reload || known.and_then(|it| it.load).is_some_and(|load| load.has_rows);
@@ -42,7 +42,7 @@ impl View {
         self.write(|view| {
             Copy::ALL.into_iter().try_for_each(|copy| view.begin_copy(copy))?;
             view.state.stream =
-                Some(StreamPosition { epoch: epoch.clone(), token: None, load, keeps_stop_sales: true });
+                Some(StreamPosition { epoch: epoch.clone(), token: None, load, keeps_shelf_lives: true });
             Ok(())
         })?;
         Ok(cursor.map_or(CopyStart::Load, CopyStart::RowsAt))

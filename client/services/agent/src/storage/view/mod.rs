@@ -4,6 +4,7 @@ mod catalog;
 mod changes;
 mod counts;
 mod delivery;
+mod lots;
 mod off_sale;
 mod pending;
 mod report;
@@ -46,6 +47,7 @@ const ADDED_TABLES: &str = "
     CREATE TABLE IF NOT EXISTS further_voids (event_id TEXT, number INTEGER, PRIMARY KEY (event_id, number)) WITHOUT ROWID;
     CREATE TABLE IF NOT EXISTS count_logs (item TEXT PRIMARY KEY, json TEXT NOT NULL) WITHOUT ROWID;
     CREATE TABLE IF NOT EXISTS past_kits (item TEXT, until_ms INTEGER, json TEXT NOT NULL, PRIMARY KEY (item, until_ms)) WITHOUT ROWID;
+    CREATE TABLE IF NOT EXISTS stopped_lots (lot TEXT COLLATE NOCASE, item TEXT, json TEXT NOT NULL, PRIMARY KEY (lot, item)) WITHOUT ROWID;
     CREATE TABLE IF NOT EXISTS past_codes (
         code TEXT, until_ms INTEGER, item TEXT NOT NULL, qty INTEGER NOT NULL, PRIMARY KEY (code, until_ms)
     ) WITHOUT ROWID;";
@@ -122,6 +124,9 @@ pub struct State {
     pub imported_at_ms: Option<i64>,
     #[serde(default)]
     pub trading: TradingSchedule,
+    /// The chain's time zone. `None` stands for UTC.
+    #[serde(default)]
+    pub time_zone: Option<String>,
 }
 
 /// The open notice that an earlier outbox of the store is gone, or that the cluster was restored.

@@ -50,7 +50,7 @@ impl View {
     }
 
     /// The entry that an item has once every merge has finished.
-    fn final_entry(&self, item: &str) -> rusqlite::Result<Option<CatalogItem>> {
+    pub(super) fn final_entry(&self, item: &str) -> rusqlite::Result<Option<CatalogItem>> {
         let mut entry = self.catalog_item(item)?;
         for _ in 0..MAX_ALIAS_CHAIN {
             let Some(into) = entry.as_ref().and_then(|entry| entry.merged_into.clone()) else { break };
@@ -59,7 +59,7 @@ impl View {
         Ok(entry)
     }
 
-    /// A warning for each item that an event has given to a buyer during its stop-sale.
+    /// A warning for each item that an event has given to a buyer during its stop-sale, and for each lot that was off sale.
     pub(super) fn stop_sale_warnings(&self, report: &Report) -> rusqlite::Result<Vec<Warning>> {
         let mut warnings = Vec::new();
         if !report.is_sale() && report.kind != "FULFILLMENT" {
@@ -74,6 +74,7 @@ impl View {
             if let Some(stop) = stop.filter(|stop| time::parse(&stop.since) <= Some(occurred_at)) {
                 warnings.push(Warning::sale_stopped(found.item.to_string(), &stop.reason));
             }
+            warnings.extend(self.lot_warning(report, (text, item.is_none()), &found)?);
         }
         Ok(warnings)
     }

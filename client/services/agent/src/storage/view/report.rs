@@ -1,10 +1,11 @@
 //! Reads back the events of the outbox.
 
+use holdfast_api::Date;
 use holdfast_api::time::Timestamp;
-use holdfast_sdk::model::{EventId, ItemId, QtyCounts, QtyRule};
+use holdfast_sdk::model::{EventId, ItemId, LotCode, QtyCounts, QtyRule};
 use serde::Deserialize;
 
-/// The members of a valid event that decide its effect on the shelf.
+/// The members of a valid event that decide its effect on the shelf, and its warnings.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
@@ -26,6 +27,8 @@ pub struct Report {
     reference: Option<String>,
     order_reference: Option<String>,
     qty_counts: Option<QtyCounts>,
+    pub(super) lot: Option<LotCode>,
+    pub(super) expires_on: Option<Date>,
     pub(super) voids_event_id: Option<EventId>,
 }
 

@@ -1,5 +1,7 @@
 //! The warnings that a till gets with the result of an event.
 
+use holdfast_api::StoppedLot;
+use holdfast_sdk::model::Lot;
 use serde::Serialize;
 
 /// Something that the person at the till should know. The event is accepted all the same.
@@ -31,6 +33,16 @@ impl Warning {
     pub(super) fn sale_stopped(item_id: String, reason: &str) -> Self {
         let detail = format!("the sale of {item_id} is stopped: {reason}");
         Self { code: "sale_stopped", item_id, qty: None, detail }
+    }
+
+    pub(super) fn lot_stopped(item_id: String, stop: &StoppedLot) -> Self {
+        let detail = format!("the lot {} of {item_id} is recalled: {}", stop.lot, stop.reason);
+        Self { code: "lot_stopped", item_id, qty: None, detail }
+    }
+
+    pub(super) fn lot_expired(item_id: String, lot: &Lot) -> Self {
+        let detail = format!("the lot {lot} of {item_id} is past its date");
+        Self { code: "lot_expired", item_id, qty: None, detail }
     }
 
     pub(super) fn weight_required(item_id: String) -> Self {

@@ -1,5 +1,6 @@
 //! Turns a row of a file or of a query into a store event.
 
+mod lots;
 #[cfg(test)]
 mod tests;
 
@@ -12,13 +13,14 @@ use holdfast_sdk::model::{QtyCounts, Unit};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
+use self::lots::{LOT_MEMBERS, LotSettings};
 pub use super::row::Fields;
 use super::row::{Row, Skip, TillEvent, zero_filled};
 use super::values::{DECIMALS, Decimal};
 use crate::hours::time_zone;
 
 /// The members of an event that a column can supply.
-const MEMBERS: [&str; 16] = [
+const MEMBERS: [&str; 19] = [
     "eventId",
     "occurredAt",
     "type",
@@ -35,6 +37,9 @@ const MEMBERS: [&str; 16] = [
     "toSupplier",
     "voidsEventId",
     "lines",
+    "lot",
+    "expiresOn",
+    "lots",
 ];
 /// A row needs one member of each of these groups.
 const REQUIRED: [&[&str]; 3] = [&["occurredAt"], &["itemId", "code"], &["qty", "counted"]];
@@ -53,6 +58,7 @@ pub struct MappingSettings {
     pub time_zone: Option<String>,
     pub time_format: Option<String>,
     pub time_of_day: Option<String>,
+    pub day_first: Option<bool>,
     pub signed_quantities: Option<bool>,
     pub decimal_mark: Option<char>,
     pub qty_counts: Option<String>,
@@ -72,6 +78,7 @@ pub struct Mapping {
     /// The columns that the settings name, and that must therefore exist.
     named: Vec<String>,
     has_order_setting: bool,
+    lot_settings: LotSettings,
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
     ignore_columns: Vec<String>,
@@ -143,6 +150,7 @@ impl Mapping {
         columns.insert("orderReference", Vec::new());
         let named = settings.columns.values().flatten().chain(settings.only.keys()).cloned().collect();
         let has_order_setting = settings.columns.keys().any(|name| is_same_name(name, "orderReference"));
+        let lot_settings = LotSettings::new(&settings);
         for (name, chosen) in settings.columns {
             let member = MEMBERS.into_iter().find(|member| is_same_name(member, &name));
             columns.insert(
@@ -173,6 +181,7 @@ impl Mapping {
             columns,
             named,
             has_order_setting,
+            lot_settings,
             types: settings.types,
             only: settings.only,
             ignore_columns: settings.ignore_columns,
@@ -361,7 +370,7 @@ impl Mapping {
     pub fn fingerprint(&self) -> u64 {
         // The hash is stored, and a new one makes a source read all of its rows again.
         let mut columns = self.columns.clone();
-        columns.remove("toSupplier");
+        columns.retain(|member, _| *member != "toSupplier" && !LOT_MEMBERS.contains(member));
         xxhash_rust::xxh3::xxh3_64(json!([columns, self.types, self.event_id_prefix]).to_string().as_bytes())
     }
 
@@ -546,6 +555,7 @@ impl Mapping {
             .flatten()
             .chain([&members])
             .any(|goods| goods.get("code").is_some());
+        let lots = self.lots(fields, &kind);
         members["type"] = kind.into();
         Ok(Row::Event(TillEvent {
             id: id.to_owned(),
@@ -556,6 +566,7 @@ impl Mapping {
             order_reference,
             qty_counts: self.qty_counts.filter(|_| has_code),
             to_supplier: false,
+            lots,
             is_at_midnight: self.has_clock_times && time.ends_with(MIDNIGHT),
             padded_item: self.item(fields).and_then(|(member, _)| match &self.columns[member][..] {
                 [column] => zero_filled(fields, column).map(str::to_owned),

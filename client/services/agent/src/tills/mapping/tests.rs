@@ -10,6 +10,7 @@ fn mapping() -> Mapping {
         time_zone: Some("Europe/Berlin".to_owned()),
         time_format: None,
         time_of_day: None,
+        day_first: None,
         signed_quantities: None,
         decimal_mark: None,
         qty_counts: None,
@@ -73,8 +74,9 @@ fn an_order_column_and_qty_counts_are_opt_in_and_keep_the_identity_of_a_row() {
 fn a_column_or_a_type_marks_a_supplier_return_and_keeps_the_identity_of_a_row() {
     let mut mapping = mapping();
     let fingerprint = mapping.fingerprint();
-    mapping.columns.remove("toSupplier");
+    mapping.columns.retain(|member, _| !["toSupplier", "lot", "expiresOn", "lots"].contains(member));
     assert_eq!(mapping.fingerprint(), fingerprint);
+    let mut mapping = self::mapping();
     mapping.columns.insert("toSupplier", vec!["back".to_owned()]);
     mapping.types.insert("RTV".to_owned(), SUPPLIER_RETURN.to_owned());
     let read = |kind: &str, back: &str| {
@@ -90,6 +92,41 @@ fn a_column_or_a_type_marks_a_supplier_return_and_keeps_the_identity_of_a_row() 
     assert_eq!([read("waste", "TRUE"), read("RTV", "")], [Ok((hash, json!(true))), Ok((hash, json!(true)))]);
     assert!(read("waste", "maybe").unwrap_err().contains("true or false"));
     assert!(read("return", "1").unwrap_err().contains("need the type WASTE"));
+}
+
+#[test]
+fn lots_are_read_from_usual_columns_or_a_label_and_never_change_or_lose_a_sale() {
+    let read = |cells: Value| {
+        let mut row = json!({"day": "2027-01-05", "time": "10:00:00", "item_id": "A", "qty": 2, "branch": 7});
+        row.as_object_mut().unwrap().extend(cells.as_object().unwrap().clone());
+        let Row::Event(event) = mapping().row(row.as_object().unwrap(), String::new) else { panic!("{row}") };
+        event
+    };
+    let label = "(01)04006381333931(17)270131(10)G1";
+    for (cells, lot, date, fault) in [
+        (json!({"Nº de lote": "L1", "F. caducidad": "02/2027"}), "L1", "2027-02-28", ""),
+        (json!({"batch_no": 7, "expires_on": "2027-01-31 00:00:00"}), "7", "2027-01-31", ""),
+        (json!({"Lote": "N/A", "Best before": "0000-00-00", "Lot/Serial Number": "S1"}), "", "", ""),
+        (json!({"Lot": "L1", "Expiry": "soon"}), "L1", "", "cannot be read"),
+        (json!({"Expiry": "03/04/2027"}), "", "", "day_first"),
+        (json!({"Lot": "L".repeat(200), "Expiry": "31/01/27"}), "", "2027-01-31", "lot"),
+        (json!({"Use by": "2027-01-31", "Best before": "2027-01-20"}), "", "", "name one"),
+        (json!({"ean": label}), "G1", "2027-01-31", ""),
+        (json!({"Barcode": label, "lot": "L1"}), "L1", "2027-01-31", ""),
+    ] {
+        let event = read(cells.clone());
+        let (sent, found) = (event.to_full_json(), event.lots.fault.clone().unwrap_or_default());
+        assert_eq!(
+            ["lot", "expiresOn"].map(|it| sent[it].as_str().unwrap_or_default()),
+            [lot, date],
+            "{cells}"
+        );
+        assert!(found.contains(fault) && found.is_empty() == fault.is_empty(), "{cells}: {found}");
+        assert_eq!(event.to_json(), read(json!({})).to_json());
+    }
+    let lots = json!([{"qty": 1, "lot": "L1"}]);
+    let count = read(json!({"kind": "count", "lot": "L2", "lots": lots})).to_full_json();
+    assert_eq!((count.get("lot"), &count["lots"]), (None, &lots));
 }
 
 #[test]
