@@ -64,6 +64,7 @@ pub const BRIGHTWIRE: Supplier = Supplier { name: "Brightwire Appliances", curre
 const TABLEWARE: &str = "Tableware";
 const COOKWARE: &str = "Cookware";
 const PANTRY: &str = "Pantry";
+const CHILLED: &str = "Chilled";
 const ELECTRICALS: &str = "Electricals";
 pub const DELI: &str = "Deli";
 
@@ -152,7 +153,13 @@ pub const OLIVES: Item = item(3010, "Gordal olives, loose", 0, 1400, DELI, ALMAZ
 pub const VINEGAR: Item = item(3011, "Sherry vinegar, on tap", 0, 1100, DELI, ALMAZARA).measured_in("l");
 pub const HAM: Item = item(3012, "Ibérico ham, whole leg", 0, 28000, DELI, ALMAZARA);
 
-pub const NEW_ITEMS: [Item; 7] = [KETTLE, MIXER, TOASTER, FROTHER, OLIVES, VINEGAR, HAM];
+// These come in lots with dates.
+pub const CREAM: Item = item(3013, "Clotted cream, 227 g", 0, 320, CHILLED, MEADOW);
+pub const BUTTER: Item = item(3014, "Farmhouse butter, 250 g", 0, 360, CHILLED, MEADOW);
+pub const PESTO: Item = item(3015, "Basil pesto, 190 g", 0, 440, PANTRY, MEADOW);
+
+pub const NEW_ITEMS: [Item; 10] =
+    [KETTLE, MIXER, TOASTER, FROTHER, OLIVES, VINEGAR, HAM, CREAM, BUTTER, PESTO];
 
 impl Item {
     const fn with(self, attributes: &'static [(&'static str, &'static str)]) -> Self {

@@ -7,6 +7,7 @@ mod callers;
 mod chain;
 mod head_office;
 mod history;
+mod lots;
 mod today;
 pub mod trade;
 mod web_shop;
@@ -112,6 +113,7 @@ async fn load_once(layout: &Layout, out: &Output) -> CliResult {
     history::open_stores(&load).await?;
     let shelves = try_join_all(STORES.iter().map(|store| history::trade_four_weeks(&load, store))).await?;
     head_office::add(&load, &shelves).await?;
+    lots::add(&load).await?;
     today::add(&load, &shelves).await?;
     marker.is_complete = true;
     marker.save(layout)
