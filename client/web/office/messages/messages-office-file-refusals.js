@@ -181,9 +181,9 @@ export const refusals = messages({
     pt: "Segundo a coluna “{column}”, as quantidades são de {date}. Informe esse momento em “As quantidades valem para” para manter as vendas e entregas posteriores. Se a data significa outra coisa, digite a coluna em “Colunas a ignorar”.",
   },
   expired_lot: {
-    en: "Line {line} is the first with an expired lot: “{item}”, dated {date}. To keep such lots in stock and off sale, tick “Block expired lots”. If “{column}” means something else, enter it in “Columns to ignore”.",
-    es: "La línea {line} es la primera con un lote vencido: “{item}”, con fecha {date}. Para mantener esos lotes en stock y fuera de venta, marque “Bloquear los lotes vencidos”. Si “{column}” significa otra cosa, ingrésela en “Columnas que se ignoran”.",
-    pt: "A linha {line} é a primeira com um lote vencido: “{item}”, com data {date}. Para manter esses lotes em estoque e fora de venda, marque “Bloquear os lotes vencidos”. Se “{column}” significa outra coisa, digite-a em “Colunas a ignorar”.",
+    en: "Line {line} is the first with an expired lot: “{item}”, dated {date}. Holdfast keeps such lots off sale once its upgrade is finished, so ask your operator. If “{column}” means something else, enter it in “Columns to ignore”.",
+    es: "La línea {line} es la primera con un lote vencido: “{item}”, con fecha {date}. Holdfast deja esos lotes fuera de venta cuando termina su actualización; consulte a su operador. Si “{column}” significa otra cosa, ingrésela en “Columnas que se ignoran”.",
+    pt: "A linha {line} é a primeira com um lote vencido: “{item}”, com data {date}. O Holdfast mantém esses lotes fora de venda quando a atualização termina; fale com o seu operador. Se “{column}” significa outra coisa, digite-a em “Colunas a ignorar”.",
   },
   unread_new_count: {
     en: "Line {line}: “{column}” has a count that differs from the quantity. Upload a count of the shelves to a stocktake, or enter that heading in “Column for: Quantity”. To use the quantity all the same, enter it in “Columns to ignore”.",

@@ -382,6 +382,11 @@ export const rejections = messages({
     es: "“onHand” no es la suma de “available” y “reserved”. Ingrese el encabezado que editó en “Columna de: Cantidad”.",
     pt: "“onHand” não é a soma de “available” e “reserved”. Digite o título que você editou em “Coluna de: Quantidade”.",
   },
+  not_an_expiry_date: {
+    en: "“{value}” in “{column}” is not an expiry date such as 31/01/2027, 2027-01-31 or 01/2027. If the column means something else, enter it in “Columns to ignore”.",
+    es: "“{value}” en “{column}” no es una fecha de vencimiento como 31/01/2027, 2027-01-31 o 01/2027. Si la columna significa otra cosa, ingrésela en “Columnas que se ignoran”.",
+    pt: "“{value}” em “{column}” não é uma data de validade como 31/01/2027, 2027-01-31 ou 01/2027. Se a coluna significa outra coisa, digite-a em “Colunas a ignorar”.",
+  },
 });
 
 export const skipLabels = messages({

@@ -318,6 +318,21 @@ export const warnings = messages({
     es: "El plan toma las últimas ventas del archivo ({time}) como las más recientes. Si hay ventas posteriores, use un archivo más nuevo.",
     pt: "O plano considera as últimas vendas do arquivo ({time}) como as mais recentes. Se há vendas posteriores, use um arquivo mais novo.",
   },
+  too_many_lots: {
+    en: "Line {line}: “{item}” has more than {limit} lots. Those that expire last are recorded without their codes, and may get an earlier date. The same applies to other such items.",
+    es: "Línea {line}: “{item}” tiene más de {limit} lotes. Los que vencen al final se registran sin su código y pueden recibir una fecha anterior. Lo mismo vale para otros artículos así.",
+    pt: "Linha {line}: “{item}” tem mais de {limit} lotes. Os que vencem por último são registrados sem o código e podem receber uma data anterior. O mesmo vale para outros itens assim.",
+  },
+  lots_not_recorded: {
+    en: "Items that the store already has, so that their lots are not recorded: {count}, such as “{item}”. To record them, choose “Set the stock to the file's quantities”.",
+    es: "Artículos que la tienda ya tiene, por lo que sus lotes no se registran: {count}, como “{item}”. Para registrarlos, elija “Fijar el stock en las cantidades del archivo”.",
+    pt: "Itens que a loja já tem, por isso os lotes não são registrados: {count}, como “{item}”. Para registrá-los, escolha “Definir o estoque com as quantidades do arquivo”.",
+  },
+  lots_need_upgrade: {
+    en: "The lots are not recorded, because Holdfast's upgrade is not finished. Upload the file again after it.",
+    es: "Los lotes no se registran, porque la actualización de Holdfast no terminó. Vuelva a cargar el archivo después.",
+    pt: "Os lotes não são registrados, porque a atualização do Holdfast não terminou. Envie o arquivo de novo depois.",
+  },
   too_many_to_undo: {
     en: "This upload changes {count} settings and catalog entries, and an undo can restore at most {limit}. To be able to undo it all, split the file before applying it.",
     es: "Esta carga cambia {count} ajustes y entradas del catálogo, y al deshacer se restauran como máximo {limit}. Para poder deshacer todo, divida el archivo antes de aplicarlo.",

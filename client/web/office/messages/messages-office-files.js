@@ -326,6 +326,9 @@ export const text = messages({
   field_cost: { en: "Cost", es: "Costo", pt: "Custo" },
   field_costPer: { en: "Units that the cost buys", es: "Unidades que cubre el costo", pt: "Unidades que o custo cobre" },
   field_currency: { en: "Currency", es: "Moneda", pt: "Moeda" },
+  field_lot: { en: "Lot", es: "Lote", pt: "Lote" },
+  field_expiresOn: { en: "Expiry date", es: "Vencimiento", pt: "Validade" },
+  field_minShelfLifeDays: { en: "Minimum shelf life", es: "Vida útil mínima", pt: "Validade mínima" },
   field_stopSale: { en: "Stop-sale", es: "Venta detenida", pt: "Venda suspensa" },
   noCatalog: {
     en: "Leave the catalog as it is: names, barcodes, costs and so on",

@@ -3,8 +3,7 @@
 
 import { badge, userText } from "../../shared/components.js";
 import { canBeId } from "../../shared/ids.js";
-import { day } from "../../shared/locale.js";
-import { instantOf } from "../../shared/time-zone.js";
+import { calendarDate } from "../../shared/locale.js";
 import { at } from "../data/client.js";
 import { seesChain, seesCosts } from "../data/viewer.js";
 import { text as catalog } from "../messages/messages-office-catalog.js";
@@ -18,13 +17,10 @@ import { valueColumns } from "./total-columns.js";
 /** @typedef {{ lot?: string | null, expiresOn?: string | null }} Lot */
 /** @template T @typedef {import("./table.js").Column<T>} Column */
 
-/** @param {string} date A calendar date. */
-const dateText = (date) => day(instantOf(`${date}T12:00`).getTime());
-
-/** @param {Lot} lot Such as "Lot L7, expiry 31 Jan". */
+/** @param {Lot} lot Such as "Lot L7, expiry 31 Jan 2027". */
 export function lotText({ lot, expiresOn }) {
   if (!expiresOn) return text.lotNamed({ lot: lot ?? "" });
-  return lot ? text.lotAndDate({ lot, date: dateText(expiresOn) }) : text.dated({ date: dateText(expiresOn) });
+  return lot ? text.lotAndDate({ lot, date: calendarDate(expiresOn) }) : text.dated({ date: calendarDate(expiresOn) });
 }
 
 /** @type {(item: string, lot: string) => string} */
@@ -44,7 +40,7 @@ export const lotColumn = () => ({
 export const expiryColumn = () => ({
   title: text.expiry(),
   value: ({ expiresOn }) => expiresOn,
-  show: ({ expiresOn }) => (expiresOn ? dateText(expiresOn) : "–"),
+  show: ({ expiresOn }) => (expiresOn ? calendarDate(expiresOn) : "–"),
 });
 
 /** @type {(item: string) => Column<{ storeId: string }>} It leads to the item's balance, where its blocks are. */

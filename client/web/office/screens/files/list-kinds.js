@@ -8,7 +8,7 @@ import { text } from "../../messages/messages-office-files.js";
 import { checkbox, choice, field, input, optional, select, storeInput } from "../../parts/fields.js";
 import { hint } from "../../parts/layout.js";
 import { noteDateField } from "../stock/note-date-field.js";
-import { columnChoices, decimalMarkInput, duplicateOptions, selectionOptions, separatorInput } from "./upload-options.js";
+import { columnChoices, dateOrderInput, decimalMarkInput, duplicateOptions, selectionOptions, separatorInput } from "./upload-options.js";
 
 /**
  * @typedef {object} ListKind
@@ -32,11 +32,7 @@ function readingOptions(names, more = []) {
   const fields = columns.map((control, at) => field(text.columnFor({ field: text[`field_${names[at]}`]() }), control));
   const selection = selectionOptions({ hasItems: names.includes("item") });
   const separator = separatorInput();
-  const dateOrder = select("date-order", [
-    ["", text.detect()],
-    ["day-first", "31/12/2027"],
-    ["month-first", "12/31/2027"],
-  ]);
+  const dateOrder = dateOrderInput();
   const element = h(
     "details",
     {},

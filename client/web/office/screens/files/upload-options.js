@@ -24,6 +24,8 @@ export const NAMED_COLUMNS = /** @type {const} */ ([
   "category",
   "supplier",
   "cost",
+  "lot",
+  "expiresOn",
 ]);
 
 const SWITCHES = [
@@ -84,6 +86,13 @@ export const separatorInput = () =>
     ["pipe", "|"],
   ]);
 
+export const dateOrderInput = () =>
+  select("date-order", [
+    ["", text.detect()],
+    ["day-first", "31/12/2027"],
+    ["month-first", "12/31/2027"],
+  ]);
+
 export const decimalMarkInput = () =>
   select("decimal-mark", [
     ["", text.detect()],
@@ -137,6 +146,7 @@ export function uploadOptions() {
   const [store, sheet, encoding, currency] = ["store", "sheet", "encoding", "currency"].map((name) => input(name));
   const separator = separatorInput();
   const decimalMark = decimalMarkInput();
+  const dateOrder = dateOrderInput();
   const switches = Object.fromEntries(SWITCHES.map((name) => [name, checkbox(name)]));
   const [duplicates, costDate] = [duplicateOptions(), costDateField()];
   const headers = h("datalist", { id: "file-headers" });
@@ -176,6 +186,7 @@ export function uploadOptions() {
       { class: "o-pair" },
       field(text.separator(), separator),
       field(text.decimalMark(), decimalMark),
+      field(text.dateOrder(), dateOrder),
       field(text.encoding(), encoding),
       field(text.sheet(), sheet),
       field(text.location(), locations, text.onePerLine()),
@@ -206,7 +217,7 @@ export function uploadOptions() {
       ...selection.read(),
       ...duplicates.read(),
       ...Object.fromEntries([store, sheet, encoding, currency].map((control) => [control.name, optional(control)])),
-      ...Object.fromEntries([separator, decimalMark].map((control) => [control.name, control.value])),
+      ...Object.fromEntries([separator, decimalMark, dateOrder].map((control) => [control.name, control.value])),
       ...Object.fromEntries(Object.keys(switches).map((name) => [name, isOn(name)])),
       column: columnChoices(NAMED_COLUMNS, columns),
     };

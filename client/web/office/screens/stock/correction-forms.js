@@ -1,7 +1,7 @@
 // @ts-check
 // Counts, adjusts, writes off and blocks the units of one balance, with the reasons that the store view records.
 
-import { REASONS, wasteReason } from "../../../shared/store-reasons.js";
+import { REASONS, RECALLED, wasteReason } from "../../../shared/store-reasons.js";
 import { amount } from "../../data/catalog.js";
 import { at, request } from "../../data/client.js";
 import { staleError } from "../../data/failures.js";
@@ -160,7 +160,7 @@ export async function openBlockEnding(opened, holdId, op) {
     title: isLoss ? text.writeOff() : text.release(),
     content: [
       hint(isLoss ? text.writeOffExplained() : text.releaseExplained()),
-      !isLoss && hold.reason === REASONS.RECALLED && banner("warn", lots.releaseRecalled()),
+      !isLoss && hold.reason === RECALLED && banner("warn", lots.releaseRecalled()),
       field(common.quantity(), qty.element),
     ],
     effect({ onHand, blocked }, isCounted) {
