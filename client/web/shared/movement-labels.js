@@ -93,6 +93,7 @@ export const LABEL_RULES = [
   rule({ bookEntry: true }, text.bookEntry()),
   rule({ superseded: true }, text.superseded()),
   rule({ kind: ["ADJUSTED"], reasonCode: ["WASTE"] }, text.waste()),
+  rule({ kind: ["ADJUSTED"], reason: ["Out of date", "Recalled"], sign: [-1] }, text.waste()),
   rule({ reversedKind: ["COUNTED"] }, text.countUndone()),
   rule({ reversedKind: ["RECEIVED"], orderId: true }, text.returnUndone()),
   ...Object.entries(REVERSALS).map(([kind, label]) => rule({ reversedKind: [kind] }, label)),

@@ -126,20 +126,11 @@ export async function readLots(itemId) {
   changed("dates");
 }
 
-/**
- * Ticks an item off, with the lots that its check has found. Returns a function that takes this back.
- * @type {(item: string, lots: RowLot[]) => () => void}
- */
-export function recordCheck(item, lots) {
-  const [before = [], wasChecked] = [copy.dates.lots.get(item), copy.dates.checked.includes(item)];
-  /** @type {(found: RowLot[], isChecked: boolean) => void} */
-  function set(found, isChecked) {
-    copy.dates.lots.set(item, found);
-    copy.dates.checked = [...copy.dates.checked.filter((other) => other !== item), ...(isChecked ? [item] : [])];
-    changed("dates");
-  }
-  set(lots, true);
-  return () => set(before, wasChecked);
+/** @type {(item: string, lots: RowLot[], isChecked?: boolean) => void} Ticks an item off, or takes that back. */
+export function recordCheck(item, lots, isChecked = true) {
+  copy.dates.lots.set(item, lots);
+  copy.dates.checked = [...copy.dates.checked.filter((other) => other !== item), ...(isChecked ? [item] : [])];
+  changed("dates");
 }
 
 /** @param {LotTask} task Its lot must not be offered in a date check that follows without a connection. */

@@ -49,9 +49,9 @@ export const text = messages({
   date: { en: "Expiry date", es: "Vencimiento", pt: "Validade" },
   code: { en: "Lot (optional)", es: "Lote (opcional)", pt: "Lote (opcional)" },
   canSkip: {
-    en: "Scan its label, or leave this empty to skip it.",
-    es: "Escanee la etiqueta, o déjelo vacío para omitirlo.",
-    pt: "Escaneie a etiqueta, ou deixe em branco para pular.",
+    en: "If you do not know a date, leave it empty.",
+    es: "Si no conoce una fecha, déjela vacía.",
+    pt: "Se não souber uma data, deixe em branco.",
   },
   addDate: { en: "Add a date", es: "Agregar una fecha", pt: "Adicionar uma data" },
   anotherDate: { en: "Some have another date", es: "Algunas tienen otra fecha", pt: "Algumas têm outra data" },

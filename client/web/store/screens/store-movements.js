@@ -27,7 +27,8 @@ function byline({ kind, at, occurredAt = at, actor, staff, reason, reasonCode, a
   const details = [
     staff && actor ? text.byStaff({ staff, device: actor }) : name && text.by({ name }),
     reason && !isExplainedByLabel && reasonText(reason),
-    reference,
+    // The reference of the leader's block only repeats its lot.
+    !(kind === "BLOCKED" && lots.length > 0 && !actor) && reference,
     lots.map((lot) => (lots.length > 1 ? `${lotName(lot)}: ${amount(lot.qty, itemId)}` : lotName(lot))).join("; "),
     Date.parse(at) - Date.parse(occurredAt) > LATE_MS && text.booked({ time: dateTime(at) }),
   ];

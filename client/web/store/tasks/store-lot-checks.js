@@ -2,7 +2,7 @@
 // The sheets for a look at the dates on a shelf: the date check of an item, and the search for a lot that the leader has blocked.
 
 import { h } from "../../shared/elements.js";
-import { DATE_CHECK, REASONS, reasonText, wasteReason } from "../../shared/store-reasons.js";
+import { DATE_CHECK, REASONS } from "../../shared/store-reasons.js";
 import { amount } from "../data/store-amounts.js";
 import { openLines } from "../data/store-api.js";
 import { nameOf, units } from "../data/store-catalog.js";
@@ -25,13 +25,16 @@ import { blockWithout, countCommand, onHandAfter } from "./store-tasks.js";
 
 /** @typedef {import("../data/store-lots.js").Lot} Lot */
 
-/** @type {(itemId: string, part: import("../data/store-lots.js").LotUnits, reason: string) => object} */
+/**
+ * The reason is that of the leader's blocks, without the prefix of other waste, so that the report of losses has one line for both.
+ * @type {(itemId: string, part: import("../data/store-lots.js").LotUnits, reason: string) => object}
+ */
 const waste = (itemId, part, reason) => ({
   op: "adjust",
   storeId: copy.store,
   itemId,
   delta: -part.qty,
-  reason: wasteReason(reason),
+  reason,
   ...lotOf(part),
   ...dated(),
 });
@@ -121,7 +124,7 @@ export function checkDates(itemId, label) {
       return {
         ...batch(
           { ...countCommand(itemId, counted, startedAt, DATE_CHECK), lots },
-          ...wasted.map((part) => waste(itemId, part, reasonText(REASONS.OUT_OF_DATE))),
+          ...wasted.map((part) => waste(itemId, part, REASONS.OUT_OF_DATE)),
         ),
         summary: summary.filter(Boolean).join(", "),
         items: [itemId],
@@ -132,7 +135,7 @@ export function checkDates(itemId, label) {
     for (const lot of listed) put(lotOf(lot), lot.qty);
     if (label) fieldOf(label, listed.length === 0 ? unlisted : undefined);
     const ask = questionAbout(itemId);
-    let untick = () => {};
+    const wasChecked = copy.dates.checked.includes(itemId);
     return {
       body: [
         h("p", { class: "s-hint" }, text.checkIntro()),
@@ -153,9 +156,9 @@ export function checkDates(itemId, label) {
       saved: onHandAfter,
       done() {
         const left = read().lots.filter((part) => part.qty > 0 && !isWasted(part));
-        untick = recordCheck(itemId, left);
+        recordCheck(itemId, left);
       },
-      undone: () => untick(),
+      undone: () => recordCheck(itemId, listed, wasChecked),
     };
   }
   openSheet({ title: text.checkTitle(), subject: nameOf(itemId), submit: text.saveCheck(), form });
@@ -186,7 +189,7 @@ export function clearLot(block, task, scanned) {
       return {
         ...batch(
           qty > 0 && { op: "writeOff", holdId, lines, ifOpenQty: reserved, reason, ...lot, ...dated() },
-          qty > reserved && waste(itemId, { ...lot, qty: qty - reserved }, reasonText(reason)),
+          qty > reserved && waste(itemId, { ...lot, qty: qty - reserved }, reason),
           qty < reserved && { op: "releaseBlock", holdId },
         ),
         effects: { blocks: [blockWithout(block, line, reserved)] },
