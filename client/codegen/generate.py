@@ -17,7 +17,7 @@ CLIENT = Path(__file__).resolve().parent.parent
 JAVA = CLIENT / "java/sdk/src/main/java/io/holdfast"
 TYPESCRIPT = CLIENT / "typescript/src/methods.ts"
 # Only the handwritten Java methods refer to these.
-EXTRA_RESPONSES = ("Enrolment", "Problem", "RowAt", "SnapshotHead")
+EXTRA_RESPONSES = ("Enrolment", "LabelLot", "Problem", "RowAt", "SnapshotHead")
 
 
 def document(service: str, directory: Path | None) -> Json:

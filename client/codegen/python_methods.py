@@ -21,6 +21,7 @@ PATH_TYPES = {"seq": "int", "name": "str"}
 FILTERS = {
     "from": ("first_day: str | date | None = None", "first_day"),
     "to": ("last_day: str | date | None = None", "last_day"),
+    "expiresBy": ("expires_by: str | date | None = None", "expires_by"),
     "kind": ("kind: str | None = None", "kind"),
     "status": ("status: str | None = None", "status"),
     "prefix": ("prefix: str | None = None", "prefix or None"),

@@ -97,7 +97,8 @@ class Operation:
     def page(self) -> Page | None:
         schema = self._schemas[schema_name(self.responses[0])]
         members = schema["properties"]
-        if "next" not in members:
+        # A route without a cursor can share the response of one that has pages.
+        if "next" not in members or not self.query.keys() & {"after", "before"}:
             return None
         (member,) = (name for name in schema["required"] if "items" in members[name])
         return Page(member, members[member]["items"], "after" if "after" in self.query else "before")

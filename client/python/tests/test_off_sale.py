@@ -1,7 +1,7 @@
-"""Store records, stop-sales, transfer requests and costs, against the real cluster."""
+"""Store records, stop-sales, lots, transfer requests and costs, against the real cluster."""
 
 import uuid
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -42,6 +42,25 @@ def test_a_stop_sale_lists_open_and_shipped_orders(connect: Any, store: str) -> 
     since = datetime.now(UTC) - timedelta(days=1)
     assert [it["orderId"] for it in client.item_orders(item, stage="SHIPPED", since=since)] == [shipped]
     assert "stopSale" not in client.resume_sale(item)
+
+
+def test_a_recall_blocks_one_lot_and_its_label_says_so(connect: Any, store: str) -> None:
+    client, item, last_day = connect(), uuid.uuid4().hex, date(2099, 1, 31)
+    client.create_sku({"storeId": store, "itemId": item, "available": 0})
+    client.put_catalog_item(item, {"codes": [{"code": "5012345678900"}]})
+    client.receive(store, item, {"qty": 4, "lot": "A/1", "expiresOn": last_day})
+    client.receive(store, item, {"qty": 6, "lot": "B", "expiresOn": "2099-02-28"})
+    [early] = client.lots(item_id=item, expires_by=last_day)
+    assert (early["lot"], early["likelyQty"]) == ("A/1", 4)
+    assert len(client.store_lots(store)["lots"]) == 2
+
+    client.stop_lot_sale(item, "A/1", {"reason": "recall"})
+    assert client.lot_trace(item, "A/1")["stores"][0]["blockedQty"] == 4
+    assert client.date_list(store)["tasks"][0]["cause"] == "RECALLED"
+    assert client.item_with_code("010501234567890010A/1").label["status"] == "RECALLED"
+    assert client.resume_lot_sale(item, "A/1")["lots"] == []
+    # The other client's run needs the barcode.
+    client.put_catalog_item(item, {"codes": []})
 
 
 def test_an_item_keeps_its_cost_and_is_reported_at_it(connect: Any, store: str) -> None:

@@ -6,12 +6,12 @@ The fields are read-only and therefore covariant, so each type also accepts its 
 import ast
 import re
 
-PREAMBLE = '''"""Request bodies whose ids may be `UUID` values and whose times may be `datetime` values.
+PREAMBLE = '''"""Request bodies that also take `UUID`, `datetime` and `date` values in place of strings.
 
 Each type also accepts its namesake in `holdfast.types`, whose fields are mutable and hold strings.
 """
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, Literal, NotRequired, ReadOnly, TypedDict
 from uuid import UUID
 '''
@@ -29,7 +29,7 @@ def definitions_in(source: str) -> dict[str, ast.stmt]:
 
 def dependents(definitions: dict[str, ast.stmt], roots: set[str]) -> set[str]:
     uses = {
-        name: {it.id for it in ast.walk(node) if isinstance(it, ast.Name)}
+        name: {it.id for it in ast.walk(node) if isinstance(it, ast.Name) and isinstance(it.ctx, ast.Load)}
         for name, node in definitions.items()
     }
     found = set(roots)
@@ -40,7 +40,7 @@ def dependents(definitions: dict[str, ast.stmt], roots: set[str]) -> set[str]:
 
 def inputs_module(source: str) -> str:
     definitions, lines = definitions_in(source), source.splitlines()
-    widened = dependents(definitions, {"UUID", "datetime"})
+    widened = dependents(definitions, {"UUID", "date", "datetime"})
     kept = [node for name, node in definitions.items() if name in widened]
     for node in kept:
         for field in node.body if isinstance(node, ast.ClassDef) else ():

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 # The generator maps every string format to str, so these schemas stand in for the Python classes.
-PLACEHOLDERS = {"PythonUuid": "UUID", "PythonDatetime": "datetime"}
+PLACEHOLDERS = {"PythonUuid": "UUID", "PythonDatetime": "datetime", "PythonDay": "date"}
+DATES = ("expiresOn",)
 IDENTIFIER = re.compile(r"\w+Id|Owner|Reference")
 
 
@@ -31,12 +32,14 @@ def reachable(document: dict[str, Any], part: str) -> set[str]:
     return found.intersection(schemas)
 
 
-def widened(field: dict[str, Any]) -> dict[str, Any]:
+def widened(member: str, field: dict[str, Any]) -> dict[str, Any]:
     extra: dict[str, Any]
     if any("properties" in it for it in objects_in(field)):
         return field
     if field.get("format") == "date-time":
         extra = {"$ref": "#/components/schemas/PythonDatetime"}
+    elif member in DATES:
+        extra = {"$ref": "#/components/schemas/PythonDay"}
     elif any(IDENTIFIER.fullmatch(name) for name in references(field)):
         extra = {"$ref": "#/components/schemas/PythonUuid"}
         if "items" in field:
@@ -49,14 +52,14 @@ def widened(field: dict[str, Any]) -> dict[str, Any]:
 
 
 def accept_python_values(document: bytes) -> bytes:
-    """Lets the ids and times of requests be UUID and datetime values. Responses keep their strings."""
+    """Lets requests have UUID, datetime and date values. Responses keep their strings."""
     parsed = json.loads(document)
     schemas = parsed["components"]["schemas"]
     for name in reachable(parsed, "requestBody") - reachable(parsed, "responses"):
         for schema in list(objects_in(schemas.get(name))):
             for member, field in schema.get("properties", {}).items():
                 if isinstance(field, dict):
-                    schema["properties"][member] = widened(field)
+                    schema["properties"][member] = widened(member, field)
     schemas.update({name: {"type": "string"} for name in PLACEHOLDERS})
     return json.dumps(parsed).encode()
 

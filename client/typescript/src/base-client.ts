@@ -34,7 +34,7 @@ export type Idempotency = "key" | "inherent" | { [Name in keyof RequestIds]?: ()
 /** A fact with an event id, or a write that ends a whole hold or transfer, is idempotent without a key. */
 export const keyUnless = (isIdempotent: boolean): Idempotency => (isIdempotent ? "inherent" : "key");
 
-type PagedRoute = { [R in Route]: RouteResponse<R> extends { next: string | number | null } ? R : never }[Route];
+type PagedRoute = { [R in Route]: "next" extends keyof RouteResponse<R> ? R : never }[Route];
 
 interface Arguments {
   path?: Record<string, unknown>;

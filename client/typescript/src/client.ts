@@ -32,6 +32,8 @@ export interface AwaitStocktakeOptions extends CallOptions {
 export interface CodeMatch {
   item: api.CatalogItem;
   qty: number;
+  /** Present if the code is a GS1 label with a lot or a date. It has a `status` if that lot must not be sold. */
+  label?: api.LabelLot;
 }
 
 /** A client for one cluster. Create one and share it: it keeps the connections and knows the leader. */
@@ -129,9 +131,9 @@ export class Client extends Methods {
   async itemWithCode(code: string, options?: ReadOptions): Promise<CodeMatch | undefined> {
     // An absent parameter would list the whole catalog, and its first entry would pass for the match.
     if (typeof code !== "string") throw new InvalidArgumentError(`code must be a string, got ${typeof code}`);
-    const { items, codeQty, weightRequired } = await this.read("GET /catalog", { query: { code } }, options);
+    const { items, codeQty, weightRequired, label } = await this.read("GET /catalog", { query: { code } }, options);
     if (weightRequired === true) return undefined;
-    return items[0] && { item: items[0], qty: codeQty ?? 1 };
+    return items[0] && { item: items[0], qty: codeQty ?? 1, ...(label && { label }) };
   }
 
   /** Catalog entries, in the order in which they were first put. `q` searches their names. `storeId` lists a store's. */

@@ -22,6 +22,10 @@ export interface components {
       delta: number;
       /** If given, the request is refused unless the row is at this version. */
       expectedVersion?: number | null;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
+      /** The goods' lot. */
+      lot?: LotCode | null;
       /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. */
       occurredAt?: string | null;
       /** A free-text reason. */
@@ -194,7 +198,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; expires?: boolean | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { cost?: ItemCost | null; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; ifVersion?: number | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; expires?: boolean | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; failed?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; refundKey?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; reacquire?: boolean | null; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; cost?: ItemCost | null; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; cost?: ItemCost | null; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { cost?: ItemCost | null; expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { addCodes?: ItemCode[]; attributes?: AttributeChanges | null; category?: Reference | null; codes?: ItemCode[] | null; components?: Component[] | null; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "patchCatalogItem"; removeCodes?: Code[]; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; cost?: ItemCost | null; counted?: number | null; delta?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; expires?: boolean | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { expiresOn?: string | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; lot?: LotCode | null; op: "block"; reason: Reason; reference?: Reference | null; } | { expiresOn?: string | null; holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; lot?: LotCode | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { expiresOn?: string | null; holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; lot?: LotCode | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; toSupplier?: boolean; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; expiresOn?: string | null; idempotencyKey?: string | null; itemId: ItemId; lot?: LotCode | null; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; deficit?: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; lots?: LotUnits[]; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; expiresOn?: string | null; idempotencyKey?: string | null; itemId: ItemId; lot?: LotCode | null; occurredAt?: string | null; op: "sale"; orderReference?: Reference | null; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; storeId: StoreId; } | { cost?: ItemCost | null; eventId?: EventId | null; expiresOn?: string | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; lot?: LotCode | null; lots?: LotUnits[]; occurredAt?: string | null; op: "receive"; qty: Quantity; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; ifVersion?: number | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; expectedLines?: ExpectedLine[] | null; expires?: boolean | null; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; expectedLines?: ExpectedLine[] | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; merge?: boolean; op: "payOrder"; orderId: OrderId; outcome: "PENDING" | "AUTHORIZED" | "SUCCEEDED" | "FAILED" | "REVOKED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; holdRefund?: boolean | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; failed?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; refundKey?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; reporter?: Reporter | null; } | { blocked?: boolean; expiresOn?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; lot?: LotCode | null; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; reporter?: Reporter | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifShort?: ("REFUSE" | "ACCEPT") | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; reacquire?: boolean | null; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paid?: boolean; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "reverseChargeback"; orderId: OrderId; paymentId: PaymentId; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "releaseRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "dismissRefund"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { atOnce?: boolean; cost?: ItemCost | null; expectedAt?: string | null; expiresOn?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; lot?: LotCode | null; lots?: LotUnits[]; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; requested?: boolean; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { expiresOn?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; lot?: LotCode | null; lots?: LotUnits[]; occurredAt?: string | null; op: "shipTransfer"; qty?: number | null; transferId: TransferId; } | { allowExcess?: boolean; cost?: ItemCost | null; expiresOn?: string | null; idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; lot?: LotCode | null; lots?: LotUnits[]; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; reporter?: Reporter | null; transferId: TransferId; } | { cost?: ItemCost | null; expectedAt?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; ifVersion?: number | null; occurredAt?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; ifVersion?: number | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; orderEvents?: boolean; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { attributes?: Metadata | null; category?: Reference | null; codes?: ItemCode[]; components?: Component[]; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; minShelfLifeDays?: number | null; name?: ItemName | null; op: "putCatalogItem"; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { addCodes?: ItemCode[]; attributes?: AttributeChanges | null; category?: Reference | null; codes?: ItemCode[] | null; components?: Component[] | null; correction?: boolean; cost?: ItemCost | null; costFrom?: string | null; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; keepQuantities?: boolean; minShelfLifeDays?: number | null; name?: ItemName | null; op: "patchCatalogItem"; removeCodes?: Code[]; replaceLaterCosts?: boolean; supplier?: Reference | null; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agent?: AgentReport | null; agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; closedNotices?: DeadLetterId[]; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; cost?: ItemCost | null; counted?: number | null; delta?: number | null; eventId: EventId; expiresOn?: string | null; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; lot?: LotCode | null; lots?: LotUnits[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; qtyCounts?: QtyCounts | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; reporter?: Reporter | null; runId?: RunId | null; storeId: StoreId; toSupplier?: boolean | null; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION" | "ADJUSTMENT"; voidsEventId?: EventId | null; } | { cause?: string | null; details?: NoticeDetails; eventId: EventId; idempotencyKey?: string | null; op: "notice"; reason: Reason; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -297,6 +301,8 @@ export interface components {
       ifVersion?: number | null;
       /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
       keepQuantities?: boolean;
+      /** How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it. */
+      minShelfLifeDays?: number | null;
       /** The name that people know the item by. */
       name?: ItemName | null;
       /** Whether a cost with `costFrom` takes the place of all later ones. */
@@ -330,6 +336,8 @@ export interface components {
       launch?: Launch | null;
       /** If the id is an alias, the item into which it was merged. */
       mergedInto?: ItemId | null;
+      /** How many days before their date the item's lots go off sale. Absent if it is 0. */
+      minShelfLifeDays?: number;
       /** The name, or null if it has none. */
       name: ItemName | null;
       /** In a list with `withOnHand=true`: the units on hand in the caller's stores, or for a kit the whole kits that their components make. Untracked and merged items have none. */
@@ -360,6 +368,8 @@ export interface components {
       codeQty?: Quantity | null;
       /** The entries, in the order in which they were first put. */
       items: CatalogItem[];
+      /** If an item was found by a `code` that is a GS1 label with a lot or a date, those, and whether the lot may be sold. */
+      label?: LabelLot | null;
       /** The value of `after` for the next page, or null on the last page. */
       next: number | null;
       /** With `rowless=true`, a hash of all such entries. Poll it to notice a change, because the feed has no record of the catalog. */
@@ -389,6 +399,8 @@ export interface components {
       ifVersion?: number | null;
       /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
       keepQuantities?: boolean;
+      /** How many days before their date the item's lots go off sale, up to 3650. 0 removes it. */
+      minShelfLifeDays?: number | null;
       /** The name that people know the item by. */
       name?: ItemName | null;
       /** Barcodes to remove, if the item has them, before any are added. */
@@ -535,6 +547,8 @@ export interface components {
       eventId?: EventId | null;
       /** In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf. */
       lastSeenSeq?: number | null;
+      /** The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots. */
+      lots?: LotUnits[];
       /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
       /** A free-text reason. */
@@ -620,6 +634,28 @@ export interface components {
     Currency: string;
     /** A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked. */
     Cursor: string;
+    /** A store's work on lots for today. */
+    DateList: {
+      /** The store's items that have had an expiry date in any store. */
+      datedItemIds: ItemId[];
+      /** The rows that are most likely to have goods which expire within a week, the most urgent first. */
+      rows: DateListRow[];
+      /** The store. */
+      storeId: StoreId;
+      /** The open blocks of recalled lots, and then those of expired ones. */
+      tasks: LotTask[];
+      /** The current day in the chain's time zone. */
+      today: string;
+    };
+    /** A row whose dates are worth checking. */
+    DateListRow: {
+      /** The item. */
+      itemId: ItemId;
+      /** All lots of which units may be left, by their dates. */
+      lots: StoreLot[];
+      /** The units on record. */
+      onHand: number;
+    };
     /** One of an item's costs, which applied until the next. */
     DatedCost: {
       /** The rounded cost of one. Absent if it was removed at that time. */
@@ -739,10 +775,14 @@ export interface components {
     EditId: string;
     /** Releases or writes off blocked units. */
     EndBlock: {
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
       ifOpenQty?: number | null;
       /** The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked. */
       lines?: LineBody[] | null;
+      /** The lot of written-off goods. Defaults to that of the block. */
+      lot?: LotCode | null;
       /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and ignores it. */
       occurredAt?: string | null;
       /** A free-text reason. Without it, a write-off repeats the reason of the block. */
@@ -1228,6 +1268,15 @@ export interface components {
       /** The key's secrets, oldest first. It is empty if the key has never been rotated. */
       secrets: ListedSecret[];
     };
+    /** What a GS1 label says about its lot. */
+    LabelLot: {
+      /** The last day on which it may be sold. */
+      expiresOn?: string | null;
+      /** The lot's code. */
+      lot?: LotCode | null;
+      /** `RECALLED`, `EXPIRED`, or `SHORT_DATED` within the item's `minShelfLifeDays`. Absent if the lot may be sold. */
+      status?: string | null;
+    };
     /** Books the held items of a posted stocktake. */
     LatePosting: {
       /** If given, the request is refused unless this is still the stocktake's `version`. */
@@ -1336,6 +1385,87 @@ export interface components {
       /** Its value, with each loss at the cost of its time, if the item has one. */
       value?: Money | null;
     };
+    /** A maker's code for a lot. Letters match in either case. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
+    LotCode: string;
+    /** Lots, by store and then by their dates. */
+    LotPage: {
+      /** The lots of which units may be left. */
+      lots: StoreLot[];
+      /** In the chain's list, the value of `after` for the next page. A page has whole stores. */
+      next?: StoreId | null;
+      /** The current day in the chain's time zone. */
+      today: string;
+    };
+    /** A lot's time in one store. */
+    LotStay: {
+      /** The units that are in blocks for this lot. During a recall, the store has yet to check its shelf for them. */
+      blockedQty: number;
+      /** True if the units were received with this lot's date and no code, so that they may be of it. */
+      byDate?: boolean;
+      /** The lot's date, or null if that is unknown. */
+      expiresOn: string | null;
+      /** When the first units arrived or were counted, in RFC 3339. */
+      from: string;
+      /** As in a list of lots. */
+      likelyQty: number;
+      /** As in a list of lots. */
+      maxQty: number;
+      /** The units that were received, returned or first counted with the lot. */
+      receivedQty: number;
+      /** The reference of the first arrival, such as its delivery note. */
+      reference?: string | null;
+      /** The units that were sold with the lot named. Others may have been sold without it. */
+      soldQty: number;
+      /** The store. */
+      storeId: StoreId;
+      /** The most units that can have come from other stores. */
+      transferredInQty: number;
+      /** The most units that can have gone to other stores. */
+      transferredOutQty: number;
+      /** A time by which the last unit had left. Absent while any may be left. */
+      until?: string | null;
+      /** The units that were written off or sent back with the lot named. */
+      writtenOffQty: number;
+    };
+    /** A block that the leader has created for a lot. Staff write off what they find of the lot, and release the rest. */
+    LotTask: {
+      /** `RECALLED` or `EXPIRED`. */
+      cause: string;
+      /** The lot's date, or null if that is unknown. */
+      expiresOn: string | null;
+      /** The block. */
+      holdId: HoldId;
+      /** The item. */
+      itemId: ItemId;
+      /** The lot's code, or null if only its date is known. */
+      lot: LotCode | null;
+      /** The units that are still blocked. */
+      qty: number;
+      /** The reason of the recall. */
+      reason?: string | null;
+    };
+    /** Where a lot came in and went. */
+    LotTrace: {
+      /** The item. */
+      itemId: ItemId;
+      /** The time of the oldest ledger record, if older ones are trimmed. Stays that ended before it may be missing. */
+      ledgerStartsAt?: string | null;
+      /** The lot's code. */
+      lot: LotCode;
+      /** Present while the lot is recalled. */
+      stopSale?: StoppedLot | null;
+      /** The stores that have had it or may have had it, ordered by id. */
+      stores: LotStay[];
+    };
+    /** Units of one lot. It has a `lot`, an `expiresOn`, or both. */
+    LotUnits: {
+      /** The last day on which the lot may be sold. */
+      expiresOn?: string | null;
+      /** The lot's code. */
+      lot?: LotCode | null;
+      /** The number of units, as the item is stocked. In a count, 0 says that the lot is gone. */
+      qty: number;
+    };
     /** The response to creating an API key. */
     MadeApiKey: {
       /** The name of the key that the request concerned. */
@@ -1424,6 +1554,8 @@ export interface components {
       deficit?: number;
       /** The id that the store assigned to the event that caused the movement. */
       eventId?: string | null;
+      /** That lot's date. */
+      expiresOn?: string | null;
       /** The first record of the same command. Absent on that record, and on movements that only reserve or release. */
       firstSeq?: number | null;
       /** The hold that caused the movement. */
@@ -1434,6 +1566,10 @@ export interface components {
       itemId: string;
       /** `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`, `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`, `WRITTEN_OFF`, `EXPECTED` or `REVERSED`. */
       kind: string;
+      /** The lot that the request or its label named, if it named exactly one. */
+      lot?: LotCode | null;
+      /** The units by lot, if the request named any. A `POLICY` movement with the `reasonCode` `LOTS` changes nothing: it keeps the lots of a report whose goods were booked already, withdraws those of a voided one, or saves the row's lots before a trim. */
+      lots?: LotUnits[];
       /** The row's low-stock level after the movement. Absent if it has none. */
       lowStockAt?: number | null;
       /** When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at` applies. A reversal has the time of its original. */
@@ -1527,10 +1663,14 @@ export interface components {
     };
     /** Takes units off sale until they are released or written off. It is never refused for lack of stock. */
     NewBlock: {
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
       /** The units to block. */
       lines: LineBody[];
+      /** The goods' lot. The lines must then be of one item. */
+      lot?: LotCode | null;
       /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
       reason: Reason;
       /** The business document behind the block, such as a recall notice. */
@@ -1637,6 +1777,11 @@ export interface components {
       /** Until this time, carts and orders of the item and its kits are refused. If absent, the sale has started. */
       startsAt?: string | null;
     };
+    /** Recalls one lot in every store. */
+    NewLotStopSale: {
+      /** What staff are told, such as the number of a recall. */
+      reason: Reason;
+    };
     /** Makes a refund due, or records one that was paid already, in any state of the order. */
     NewRefund: {
       /** The amount to refund, in minor units. */
@@ -1658,10 +1803,14 @@ export interface components {
     NewReturn: {
       /** Whether the units are not sellable. They then arrive in a new block. */
       blocked?: boolean;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** If given, the request is refused unless this is still the order's `version`. */
       ifVersion?: number | null;
       /** The returned units, each under the store that it left from. */
       lines: LineBody[];
+      /** The goods' lot. The lines must then be of one item. */
+      lot?: LotCode | null;
       /** When the units came back, in RFC 3339. */
       occurredAt?: string | null;
       /** A free-text reason, which is also the reason of the block. */
@@ -1775,12 +1924,18 @@ export interface components {
       cost?: ItemCost | null;
       /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
       expectedAt?: string | null;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** A block whose units are shipped. They are not incoming, and arrive in a new block. */
       fromBlockId?: HoldId | null;
       /** The source store, whose stock the transfer takes. */
       fromStoreId?: StoreId | null;
       /** The item to send. */
       itemId: ItemId;
+      /** The goods' lot. Without one, a store's transfer carries the lots that it may have taken. */
+      lot?: LotCode | null;
+      /** In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot. */
+      lots?: LotUnits[];
       /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. */
       occurredAt?: string | null;
       /** The number of units. */
@@ -1822,10 +1977,14 @@ export interface components {
     OffSale: {
       /** The items under a stop-sale, with their aliases and the kits that contain them, ordered by id. */
       itemIds: ItemId[];
+      /** The recalled lots. Absent if there are none. */
+      lots?: StoppedLot[];
       /** The sequence number of the last ledger record that the lists include. */
       seq: number;
       /** The caller's stores that are paused or closed now, ordered by id. */
       stores: StoreEntry[];
+      /** The chain's time zone, in which a lot's last day ends. Absent until it is set, which means UTC. */
+      timeZone?: string | null;
       /** The items whose launch has yet to start, with their aliases and kits, ordered by id. Absent if there are none. */
       upcoming?: UpcomingItem[];
     };
@@ -2412,8 +2571,14 @@ export interface components {
       cost?: ItemCost | null;
       /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
       eventId?: EventId | null;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** `DELIVERY` (the default) or `RETURN`. */
       kind?: "DELIVERY" | "RETURN";
+      /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. */
+      lot?: LotCode | null;
+      /** In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot. */
+      lots?: LotUnits[];
       /** When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
       /** The quantity received. */
@@ -2435,10 +2600,16 @@ export interface components {
       allowExcess?: boolean;
       /** The invoice cost of a supplier's goods. Defaults to the delivery's. */
       cost?: ItemCost | null;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that this reporter has yet to report. */
       ifOpenQty?: number | null;
       /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
+      /** The goods' lot. Defaults to the lots that were shipped or announced. */
+      lot?: LotCode | null;
+      /** In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot. */
+      lots?: LotUnits[];
       /** When the goods arrived, in RFC 3339. A time before `shippedAt` is refused. */
       occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
@@ -2731,8 +2902,14 @@ export interface components {
     Reporter: "TILL" | "STAFF" | "SYSTEM";
     /** Ships the goods of a requested transfer. */
     RequestShipment: {
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** If given, the request is refused unless this is still the transfer's `version`. */
       ifVersion?: number | null;
+      /** The goods' lot. */
+      lot?: LotCode | null;
+      /** In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot. */
+      lots?: LotUnits[];
       /** When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled. */
       occurredAt?: string | null;
       /** The units that leave. The default is all that were requested. Fewer free the rest, and 0 cancels the request. */
@@ -2883,6 +3060,20 @@ export interface components {
         body: NewLaunch;
         response: CatalogItem;
       };
+      "GET /catalog/{itemId}/lots/{lot}": {
+        path: { itemId: ItemId; lot: LotCode; };
+        query?: { consistency?: Consistency; };
+        response: LotTrace;
+      };
+      "DELETE /catalog/{itemId}/lots/{lot}/stop-sale": {
+        path: { itemId: ItemId; lot: LotCode; };
+        response: StoppedLots;
+      };
+      "PUT /catalog/{itemId}/lots/{lot}/stop-sale": {
+        path: { itemId: ItemId; lot: LotCode; };
+        body: NewLotStopSale;
+        response: StoppedLots;
+      };
       "POST /catalog/{itemId}/merge": {
         path: { itemId: ItemId; };
         body: ItemMerge;
@@ -2895,7 +3086,7 @@ export interface components {
       };
       "GET /catalog/{itemId}/orders": {
         path: { itemId: ItemId; };
-        query?: { stage?: "OPEN" | "SHIPPED"; since?: string; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { stage?: "OPEN" | "SHIPPED"; lot?: LotCode; since?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: ItemOrderPage;
       };
       "DELETE /catalog/{itemId}/stop-sale": {
@@ -3141,6 +3332,10 @@ export interface components {
       };
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
+      "GET /lots": {
+        query?: { itemId?: ItemId; expiresBy?: string; after?: StoreId; limit?: number; consistency?: Consistency; };
+        response: LotPage;
+      };
       "GET /movements": {
         query?: { after?: number; before?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; documentNumber?: Reference; supplierReturns?: boolean; runId?: RunId; orderEvents?: boolean; actor?: Actor; staff?: Description; limit?: number; consistency?: Consistency; };
         response: MovementPage;
@@ -3371,6 +3566,11 @@ export interface components {
         query?: { limit?: number; rankBy?: "UNITS" | "VALUE"; consistency?: Consistency; };
         response: CountList;
       };
+      "GET /stores/{storeId}/date-list": {
+        path: { storeId: StoreId; };
+        query?: { limit?: number; consistency?: Consistency; };
+        response: DateList;
+      };
       "DELETE /stores/{storeId}/heartbeat": {
         path: { storeId: StoreId; };
         response: StoreStatus;
@@ -3379,6 +3579,11 @@ export interface components {
         path: { storeId: StoreId; };
         body: Heartbeat;
         response: StoreStatus;
+      };
+      "GET /stores/{storeId}/lots": {
+        path: { storeId: StoreId; };
+        query?: { itemId?: ItemId; expiresBy?: string; consistency?: Consistency; };
+        response: LotPage;
       };
       "GET /stores/{storeId}/open-orders": {
         path: { storeId: StoreId; };
@@ -3684,6 +3889,10 @@ export interface components {
     Sale: {
       /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
       eventId?: EventId | null;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
+      /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. */
+      lot?: LotCode | null;
       /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
       /** The reference or id of the order whose goods were rung up. It need not exist yet. */
@@ -4190,6 +4399,24 @@ export interface components {
       /** A number that changes with the stop-sale, for `ifVersion`. */
       version?: number | null;
     };
+    /** A lot that must not be sold in any store. */
+    StoppedLot: {
+      /** Who stopped it. */
+      by?: Actor | null;
+      /** The item. */
+      itemId: ItemId;
+      /** The lot's code. */
+      lot: LotCode;
+      /** What staff are told. */
+      reason: string;
+      /** When the sale was stopped, in RFC 3339. */
+      since: string;
+    };
+    /** An item's recalled lots. */
+    StoppedLots: {
+      /** The lots, in the order in which they were stopped. */
+      lots: StoppedLot[];
+    };
     /** The units of an order's line that a stop-sale affects. A stopped kit affects only its share of a component's line. */
     StoppedUnits: {
       /** The stopped item: the line's own, or a kit. */
@@ -4269,12 +4496,18 @@ export interface components {
       /** The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0. */
       delta?: number | null;
       eventId: EventId;
+      /** The last day on which the goods may be sold. */
+      expiresOn?: string | null;
       /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
       itemId?: ItemId | null;
       /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
       lastSeenSeq?: number | null;
       /** The units that left in a `FULFILLMENT`. */
       lines?: EventLine[] | null;
+      /** The goods' lot. A GS1 label in `code` supplies the lot and the date, except to a `COUNT`. */
+      lot?: LotCode | null;
+      /** The units of a `RECEIPT` or a `COUNT` by lot. Such a count is a date check. */
+      lots?: LotUnits[] | null;
       occurredAt: string;
       /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
@@ -4305,6 +4538,29 @@ export interface components {
     };
     /** A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     StoreId: string;
+    /** One lot in one store. */
+    StoreLot: {
+      /** The units that are in blocks for this lot. Absent if there are none. */
+      blockedQty?: number;
+      /** The last day on which it may be sold, or null if that is unknown. */
+      expiresOn: string | null;
+      /** The item. */
+      itemId: ItemId;
+      /** The units that are left if those that were sold without a lot left in the order of their expiry. */
+      likelyQty: number;
+      /** The cost of `likelyQty`, for the roles that see costs. */
+      likelyValue?: Money | null;
+      /** The lot's code, or null if only its date is known. */
+      lot: LotCode | null;
+      /** The most units that can be left, whichever were sold. */
+      maxQty: number;
+      /** The cost of `maxQty`, for the roles that see costs. */
+      maxValue?: Money | null;
+      /** `RECALLED`, `EXPIRED`, or `SHORT_DATED` within the item's `minShelfLifeDays`. Absent while the lot may be sold. */
+      status?: string | null;
+      /** The store. */
+      storeId: StoreId;
+    };
     /** An open order that has units in a store. */
     StoreOrder: {
       /** Its open units in the store. */
@@ -4753,6 +5009,8 @@ export type CounterReport = components['schemas']['CounterReport'];
 export type CounterStatus = components['schemas']['CounterStatus'];
 export type Currency = components['schemas']['Currency'];
 export type Cursor = components['schemas']['Cursor'];
+export type DateList = components['schemas']['DateList'];
+export type DateListRow = components['schemas']['DateListRow'];
 export type DatedCost = components['schemas']['DatedCost'];
 export type DatedQuantity = components['schemas']['DatedQuantity'];
 export type DeadLetter = components['schemas']['DeadLetter'];
@@ -4815,6 +5073,7 @@ export type ItemReport = components['schemas']['ItemReport'];
 export type ItemTotal = components['schemas']['ItemTotal'];
 export type KeyRotation = components['schemas']['KeyRotation'];
 export type KeySecrets = components['schemas']['KeySecrets'];
+export type LabelLot = components['schemas']['LabelLot'];
 export type LatePosting = components['schemas']['LatePosting'];
 export type Launch = components['schemas']['Launch'];
 export type LaunchStatus = components['schemas']['LaunchStatus'];
@@ -4827,6 +5086,12 @@ export type LineResult = components['schemas']['LineResult'];
 export type ListedSecret = components['schemas']['ListedSecret'];
 export type Live = components['schemas']['Live'];
 export type LostItem = components['schemas']['LostItem'];
+export type LotCode = components['schemas']['LotCode'];
+export type LotPage = components['schemas']['LotPage'];
+export type LotStay = components['schemas']['LotStay'];
+export type LotTask = components['schemas']['LotTask'];
+export type LotTrace = components['schemas']['LotTrace'];
+export type LotUnits = components['schemas']['LotUnits'];
 export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
 export type MemberVersion = components['schemas']['MemberVersion'];
@@ -4850,6 +5115,7 @@ export type NewFulfillment = components['schemas']['NewFulfillment'];
 export type NewHold = components['schemas']['NewHold'];
 export type NewHoldLines = components['schemas']['NewHoldLines'];
 export type NewLaunch = components['schemas']['NewLaunch'];
+export type NewLotStopSale = components['schemas']['NewLotStopSale'];
 export type NewRefund = components['schemas']['NewRefund'];
 export type NewReturn = components['schemas']['NewReturn'];
 export type NewReversal = components['schemas']['NewReversal'];
@@ -4981,6 +5247,8 @@ export type StocktakePosting = components['schemas']['StocktakePosting'];
 export type StocktakeReport = components['schemas']['StocktakeReport'];
 export type StocktakeStatus = components['schemas']['StocktakeStatus'];
 export type StopSale = components['schemas']['StopSale'];
+export type StoppedLot = components['schemas']['StoppedLot'];
+export type StoppedLots = components['schemas']['StoppedLots'];
 export type StoppedUnits = components['schemas']['StoppedUnits'];
 export type StoreAgent = components['schemas']['StoreAgent'];
 export type StoreAvailability = components['schemas']['StoreAvailability'];
@@ -4989,6 +5257,7 @@ export type StoreDirectory = components['schemas']['StoreDirectory'];
 export type StoreEntry = components['schemas']['StoreEntry'];
 export type StoreEvent = components['schemas']['StoreEvent'];
 export type StoreId = components['schemas']['StoreId'];
+export type StoreLot = components['schemas']['StoreLot'];
 export type StoreOrder = components['schemas']['StoreOrder'];
 export type StoreOrderPage = components['schemas']['StoreOrderPage'];
 export type StorePeriod = components['schemas']['StorePeriod'];

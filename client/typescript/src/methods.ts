@@ -200,6 +200,36 @@ export class Methods extends BaseClient {
     return this.list("GET /catalog/{itemId}/orders", { path: { itemId }, query }, (page) => page.orders, options);
   }
 
+  /** Returns the lots that a store may have, each with its likely and its largest possible quantity. */
+  storeLots(storeId: string, query: { itemId?: string; expiresBy?: string } = {}, options?: ReadOptions): Promise<api.LotPage> {
+    return this.read("GET /stores/{storeId}/lots", { path: { storeId }, query }, options);
+  }
+
+  /** Iterates over the lots of all stores, by store and date. */
+  lots(query: ListQuery<"GET /lots"> = {}, options?: ReadOptions): Paginated<api.StoreLot, api.LotPage> {
+    return this.list("GET /lots", { query }, (page) => page.lots, options);
+  }
+
+  /** Returns the rows whose dates a store should check today, and its blocked lots. */
+  dateList(storeId: string, query: { limit?: number } = {}, options?: ReadOptions): Promise<api.DateList> {
+    return this.read("GET /stores/{storeId}/date-list", { path: { storeId }, query }, options);
+  }
+
+  /** Returns where a lot came in and went. `itemOrders()` with its `lot` lists the orders that may have had it. */
+  lotTrace(itemId: string, lot: string, options?: ReadOptions): Promise<api.LotTrace> {
+    return this.read("GET /catalog/{itemId}/lots/{lot}", { path: { itemId, lot } }, options);
+  }
+
+  /** Blocks what may be left of a lot in every store, and what arrives later. */
+  stopLotSale(itemId: string, lot: string, body: api.NewLotStopSale, options?: WriteOptions): Promise<api.StoppedLots> {
+    return this.write("PUT /catalog/{itemId}/lots/{lot}/stop-sale", { path: { itemId, lot }, body }, "key", options);
+  }
+
+  /** Ends the recall of a lot, and releases its open blocks. */
+  resumeLotSale(itemId: string, lot: string, options?: WriteOptions): Promise<api.StoppedLots> {
+    return this.write("DELETE /catalog/{itemId}/lots/{lot}/stop-sale", { path: { itemId, lot } }, "key", options);
+  }
+
   /**
    * Reserves all lines or none. A line names a store or a group. The hold gets the cluster's default deadline,
    * unless it has `ttlSeconds` or `expires` is false.

@@ -2,7 +2,7 @@
 import { ProtocolError } from "./errors.js";
 
 /** The records of all pages. Each loop starts again at the first page. */
-export class Paginated<Item, Page extends { next: string | number | null }> implements AsyncIterable<Item> {
+export class Paginated<Item, Page extends { next?: string | number | null }> implements AsyncIterable<Item> {
   readonly #fetchPage: (position: NonNullable<Page["next"]> | undefined) => Promise<Page>;
   readonly #itemsOf: (page: Page) => Item[];
 

@@ -31,7 +31,8 @@ test("a GTIN is found in each of its forms, and a missing code matches nothing",
   const item = await client.putCatalogItem(unique(), { codes: [{ code: "036000291452", qty: 12 }] });
   const forms = ["0036000291452", "010003600029145210LOT\u001d21X", "https://id.example/01/00036000291452?17=301231"];
   for (const code of forms) {
-    assert.deepEqual(await client.itemWithCode(code), { item, qty: 12 }, code);
+    const match = await client.itemWithCode(code);
+    assert.deepEqual([match?.item, match?.qty], [item, 12], code);
   }
   await failure(client.itemWithCode(undefined as never), InvalidArgumentError);
 });

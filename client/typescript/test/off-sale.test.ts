@@ -1,4 +1,4 @@
-// Store records, stop-sales, launches, transfer requests and costs, against the real cluster.
+// Store records, stop-sales, lots, launches, transfer requests and costs, against the real cluster.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
@@ -58,6 +58,24 @@ test("a stop-sale lists the item's orders page by page, also through a coalescin
   );
   assert.deepEqual(await client.itemOrders(itemId, { stage: "SHIPPED" }).toArray(), []);
   assert.equal((await client.resumeSale(itemId)).stopSale, undefined);
+});
+
+test("a recall blocks one lot, and its label says so", async (t) => {
+  const client = clientOf(t);
+  const [storeId, itemId] = [randomUUID(), randomUUID()];
+  await client.createSku({ storeId, itemId, available: 0 });
+  await client.putCatalogItem(itemId, { codes: [{ code: "5012345678900" }] });
+  await client.receive(storeId, itemId, { qty: 4, lot: "A/1", expiresOn: "2099-01-31" });
+  await client.receive(storeId, itemId, { qty: 6, lot: "B", expiresOn: "2099-02-28" });
+  const [early] = await client.lots({ itemId, expiresBy: "2099-01-31" }).toArray();
+  assert.deepEqual([early?.lot, early?.likelyQty], ["A/1", 4]);
+  assert.equal((await client.storeLots(storeId)).lots.length, 2);
+
+  await client.stopLotSale(itemId, "A/1", { reason: "recall" });
+  assert.equal((await client.lotTrace(itemId, "A/1")).stores[0]?.blockedQty, 4);
+  assert.equal((await client.dateList(storeId)).tasks[0]?.cause, "RECALLED");
+  assert.equal((await client.itemWithCode("010501234567890010A/1"))?.label?.status, "RECALLED");
+  assert.deepEqual((await client.resumeLotSale(itemId, "A/1")).lots, []);
 });
 
 test("an item keeps its cost, is requested and shipped in part, and is reported at that cost", async (t) => {

@@ -1,11 +1,11 @@
 # Generated from the OpenAPI document of holdfast-node. Do not edit: run scripts/sdk-python generate.
-"""Request bodies whose ids may be `UUID` values and whose times may be `datetime` values.
+"""Request bodies that also take `UUID`, `datetime` and `date` values in place of strings.
 
 Each type also accepts its namesake in `holdfast.types`, whose fields are mutable and hold strings.
 """
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Literal, NotRequired, ReadOnly, TypedDict
 from uuid import UUID
 
@@ -29,6 +29,8 @@ from holdfast.types import (
     ItemCost,
     ItemId,
     ItemName,
+    LotCode,
+    LotUnits,
     MergeBalances,
     Metadata,
     NoticeDetails,
@@ -67,6 +69,10 @@ class Adjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless the row is at this version."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     reason: ReadOnly[Reason]
@@ -141,8 +147,12 @@ class BatchCommandAdjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless the row is at this version."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     op: ReadOnly[Literal["adjust"]]
@@ -183,6 +193,8 @@ class BatchCommandCount(TypedDict):
     In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
     and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
     """
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["count"]]
@@ -200,8 +212,12 @@ class BatchCommandSale(TypedDict):
 
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["sale"]]
@@ -444,9 +460,15 @@ class BatchCommandDismissRefund(TypedDict):
 class BatchCommandShipTransfer(TypedDict):
     """Ships the goods of a requested transfer."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
     op: ReadOnly[Literal["shipTransfer"]]
@@ -695,6 +717,8 @@ class Count(TypedDict):
     In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
     and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
     """
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -794,10 +818,14 @@ class NewApiKey(TypedDict):
 class NewBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     lines: ReadOnly[Sequence[LineBody]]
     """The units to block."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. The lines must then be of one item."""
     reason: ReadOnly[Reason]
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
@@ -907,10 +935,14 @@ class NewReturn(TypedDict):
 
     blocked: ReadOnly[NotRequired[bool]]
     """Whether the units are not sellable. They then arrive in a new block."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[LineBody]]
     """The returned units, each under the store that it left from."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. The lines must then be of one item."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units came back, in RFC 3339."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -1029,12 +1061,18 @@ class NewTransfer(TypedDict):
     """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
     """The source store, whose stock the transfer takes."""
     itemId: ReadOnly[ItemId | UUID]
     """The item to send."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. Without one, a store's transfer carries the lots that it may have taken."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     qty: ReadOnly[Quantity]
@@ -1112,8 +1150,14 @@ class Receive(TypedDict):
     """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
     """`DELIVERY` (the default) or `RETURN`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: ReadOnly[Quantity]
@@ -1137,6 +1181,8 @@ class ReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
     """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """
     If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
@@ -1144,6 +1190,10 @@ class ReceiveTransfer(TypedDict):
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. Defaults to the lots that were shipped or announced."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
     qty: ReadOnly[NotRequired[Quantity | None]]
@@ -1223,8 +1273,14 @@ class ReleaseHold(TypedDict):
 class RequestShipment(TypedDict):
     """Ships the goods of a requested transfer."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
     qty: ReadOnly[NotRequired[int | None]]
@@ -1268,6 +1324,10 @@ class Sale(TypedDict):
 
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
@@ -1412,11 +1472,15 @@ class BatchCommandRelease(TypedDict):
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     lines: ReadOnly[Sequence[LineBody]]
     """The units to block."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. The lines must then be of one item."""
     op: ReadOnly[Literal["block"]]
     reason: ReadOnly[Reason]
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
@@ -1427,12 +1491,16 @@ class BatchCommandBlock(TypedDict):
 class BatchCommandReleaseBlock(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     holdId: ReadOnly[HoldId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
@@ -1450,12 +1518,16 @@ class BatchCommandReleaseBlock(TypedDict):
 class BatchCommandWriteOff(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     holdId: ReadOnly[HoldId | UUID]
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
@@ -1477,10 +1549,16 @@ class BatchCommandReceive(TypedDict):
     """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
     kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
     """`DELIVERY` (the default) or `RETURN`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["receive"]]
@@ -1699,11 +1777,15 @@ class BatchCommandReturnOrder(TypedDict):
 
     blocked: ReadOnly[NotRequired[bool]]
     """Whether the units are not sellable. They then arrive in a new block."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[LineBody]]
     """The returned units, each under the store that it left from."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. The lines must then be of one item."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units came back, in RFC 3339."""
     op: ReadOnly[Literal["returnOrder"]]
@@ -1744,6 +1826,8 @@ class BatchCommandTransfer(TypedDict):
     """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
@@ -1751,6 +1835,10 @@ class BatchCommandTransfer(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
     """The item to send."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. Without one, a store's transfer carries the lots that it may have taken."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     op: ReadOnly[Literal["transfer"]]
@@ -1777,6 +1865,8 @@ class BatchCommandReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
     cost: ReadOnly[NotRequired[ItemCost | None]]
     """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """
@@ -1785,6 +1875,10 @@ class BatchCommandReceiveTransfer(TypedDict):
     """
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. Defaults to the lots that were shipped or announced."""
+    lots: ReadOnly[NotRequired[list[LotUnits]]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
     op: ReadOnly[Literal["receiveTransfer"]]
@@ -1837,6 +1931,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     itemId: ReadOnly[ItemId | UUID]
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: ReadOnly[NotRequired[int | None]]
+    """How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     op: ReadOnly[Literal["putCatalogItem"]]
@@ -1878,6 +1974,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     itemId: ReadOnly[ItemId | UUID]
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: ReadOnly[NotRequired[int | None]]
+    """How many days before their date the item's lots go off sale, up to 3650. 0 removes it."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     op: ReadOnly[Literal["patchCatalogItem"]]
@@ -1936,6 +2034,8 @@ class BatchCommandStoreEvent(TypedDict):
     delta: ReadOnly[NotRequired[int | None]]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: ReadOnly[EventId | UUID]
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
@@ -1946,6 +2046,10 @@ class BatchCommandStoreEvent(TypedDict):
     """
     lines: ReadOnly[NotRequired[Sequence[EventLine] | None]]
     """The units that left in a `FULFILLMENT`."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The goods' lot. A GS1 label in `code` supplies the lot and the date, except to a `COUNT`."""
+    lots: ReadOnly[NotRequired[list[LotUnits] | None]]
+    """The units of a `RECEIPT` or a `COUNT` by lot. Such a count is a date check."""
     occurredAt: ReadOnly[str | datetime]
     op: ReadOnly[Literal["storeEvent"]]
     orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
@@ -2108,6 +2212,8 @@ class CatalogEntry(TypedDict):
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: ReadOnly[NotRequired[int | None]]
+    """How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     replaceLaterCosts: ReadOnly[NotRequired[bool]]
@@ -2146,6 +2252,8 @@ class CatalogPatch(TypedDict):
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: ReadOnly[NotRequired[bool]]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: ReadOnly[NotRequired[int | None]]
+    """How many days before their date the item's lots go off sale, up to 3650. 0 removes it."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     removeCodes: ReadOnly[NotRequired[list[Code]]]
@@ -2181,10 +2289,14 @@ class ConfirmHold(TypedDict):
 class EndBlock(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: ReadOnly[NotRequired[str | date | None]]
+    """The last day on which the goods may be sold."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: ReadOnly[NotRequired[LotCode | None]]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and

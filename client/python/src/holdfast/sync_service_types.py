@@ -429,6 +429,22 @@ class Live(TypedDict):
     """Always true: a process that can respond is alive."""
 
 
+type LotCode = str
+"""A maker's code for a lot. Letters match in either case. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+@final
+class LotUnits(TypedDict):
+    """Units of one lot. It has a `lot`, an `expiresOn`, or both."""
+
+    expiresOn: NotRequired[str | None]
+    """The last day on which the lot may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The lot's code."""
+    qty: int
+    """The number of units, as the item is stocked. In a count, 0 says that the lot is gone."""
+
+
 type Metadata = dict[str, str]
 """The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters."""
 
@@ -897,6 +913,18 @@ class ItemCost(TypedDict):
 
 
 @final
+class LabelLot(TypedDict):
+    """What a GS1 label says about its lot."""
+
+    expiresOn: NotRequired[str | None]
+    """The last day on which it may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The lot's code."""
+    status: NotRequired[str | None]
+    """`RECALLED`, `EXPIRED`, or `SHORT_DATED` within the item's `minShelfLifeDays`. Absent if the lot may be sold."""
+
+
+@final
 class Movement(TypedDict):
     """A ledger record of one change to one stock row."""
 
@@ -926,6 +954,8 @@ class Movement(TypedDict):
     """For a book entry of a negative balance: how far that is below 0."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
+    expiresOn: NotRequired[str | None]
+    """That lot's date."""
     firstSeq: NotRequired[int | None]
     """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
     holdId: NotRequired[str | None]
@@ -939,6 +969,13 @@ class Movement(TypedDict):
     `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
     `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
     `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
+    """
+    lot: NotRequired[LotCode | None]
+    """The lot that the request or its label named, if it named exactly one."""
+    lots: NotRequired[list[LotUnits]]
+    """
+    The units by lot, if the request named any. A `POLICY` movement with the `reasonCode` `LOTS` changes nothing: it keeps the
+    lots of a report whose goods were booked already, withdraws those of a voided one, or saves the row's lots before a trim.
     """
     lowStockAt: NotRequired[int | None]
     """The row's low-stock level after the movement. Absent if it has none."""
@@ -1405,6 +1442,8 @@ class StoreEvent(TypedDict):
     delta: NotRequired[int | None]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: EventId
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     itemId: NotRequired[ItemId | None]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
     lastSeenSeq: NotRequired[int | None]
@@ -1414,6 +1453,10 @@ class StoreEvent(TypedDict):
     """
     lines: NotRequired[list[EventLine] | None]
     """The units that left in a `FULFILLMENT`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. A GS1 label in `code` supplies the lot and the date, except to a `COUNT`."""
+    lots: NotRequired[list[LotUnits] | None]
+    """The units of a `RECEIPT` or a `COUNT` by lot. Such a count is a date check."""
     occurredAt: str
     orderId: NotRequired[OrderId | None]
     """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
@@ -1697,6 +1740,8 @@ class CatalogItem(TypedDict):
     """Present while the item has a launch of its own."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
+    minShelfLifeDays: NotRequired[int]
+    """How many days before their date the item's lots go off sale. Absent if it is 0."""
     name: ItemName | None
     """The name, or null if it has none."""
     onHand: NotRequired[int | None]
@@ -1728,6 +1773,8 @@ class CatalogPage(TypedDict):
     """If an item was found by `code`, the number of its units that one scan of that code stands for."""
     items: list[CatalogItem]
     """The entries, in the order in which they were first put."""
+    label: NotRequired[LabelLot | None]
+    """If an item was found by a `code` that is a GS1 label with a lot or a date, those, and whether the lot may be sold."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
     rowlessDigest: NotRequired[str | None]

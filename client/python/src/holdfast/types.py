@@ -723,6 +723,42 @@ class Live(TypedDict):
     """Always true: a process that can respond is alive."""
 
 
+type LotCode = str
+"""A maker's code for a lot. Letters match in either case. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+@final
+class LotTask(TypedDict):
+    """A block that the leader has created for a lot. Staff write off what they find of the lot, and release the rest."""
+
+    cause: str
+    """`RECALLED` or `EXPIRED`."""
+    expiresOn: str | None
+    """The lot's date, or null if that is unknown."""
+    holdId: HoldId
+    """The block."""
+    itemId: ItemId
+    """The item."""
+    lot: LotCode | None
+    """The lot's code, or null if only its date is known."""
+    qty: int
+    """The units that are still blocked."""
+    reason: NotRequired[str | None]
+    """The reason of the recall."""
+
+
+@final
+class LotUnits(TypedDict):
+    """Units of one lot. It has a `lot`, an `expiresOn`, or both."""
+
+    expiresOn: NotRequired[str | None]
+    """The last day on which the lot may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The lot's code."""
+    qty: int
+    """The number of units, as the item is stocked. In a count, 0 says that the lot is gone."""
+
+
 @final
 class MadeApiKey(TypedDict):
     """The response to creating an API key."""
@@ -1154,8 +1190,14 @@ A source of reports. Two reports of one reporter are always different goods.
 class RequestShipment(TypedDict):
     """Ships the goods of a requested transfer."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
     qty: NotRequired[int | None]
@@ -1282,6 +1324,10 @@ class Sale(TypedDict):
 
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
     occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     orderReference: NotRequired[Reference | None]
@@ -1554,6 +1600,30 @@ class StopSale(TypedDict):
 
 
 @final
+class StoppedLot(TypedDict):
+    """A lot that must not be sold in any store."""
+
+    by: NotRequired[Actor | None]
+    """Who stopped it."""
+    itemId: ItemId
+    """The item."""
+    lot: LotCode
+    """The lot's code."""
+    reason: str
+    """What staff are told."""
+    since: str
+    """When the sale was stopped, in RFC 3339."""
+
+
+@final
+class StoppedLots(TypedDict):
+    """An item's recalled lots."""
+
+    lots: list[StoppedLot]
+    """The lots, in the order in which they were stopped."""
+
+
+@final
 class StoppedUnits(TypedDict):
     """The units of an order's line that a stop-sale affects. A stopped kit affects only its share of a component's line."""
 
@@ -1577,6 +1647,32 @@ class StoreAgent(TypedDict):
 
 type StoreId = str
 """A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+@final
+class StoreLot(TypedDict):
+    """One lot in one store."""
+
+    blockedQty: NotRequired[int]
+    """The units that are in blocks for this lot. Absent if there are none."""
+    expiresOn: str | None
+    """The last day on which it may be sold, or null if that is unknown."""
+    itemId: ItemId
+    """The item."""
+    likelyQty: int
+    """The units that are left if those that were sold without a lot left in the order of their expiry."""
+    likelyValue: NotRequired[Money | None]
+    """The cost of `likelyQty`, for the roles that see costs."""
+    lot: LotCode | None
+    """The lot's code, or null if only its date is known."""
+    maxQty: int
+    """The most units that can be left, whichever were sold."""
+    maxValue: NotRequired[Money | None]
+    """The cost of `maxQty`, for the roles that see costs."""
+    status: NotRequired[str | None]
+    """`RECALLED`, `EXPIRED`, or `SHORT_DATED` within the item's `minShelfLifeDays`. Absent while the lot may be sold."""
+    storeId: StoreId
+    """The store."""
 
 
 @final
@@ -1883,6 +1979,10 @@ class Adjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot."""
     occurredAt: NotRequired[str | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     reason: Reason
@@ -2085,8 +2185,12 @@ class BatchCommandAdjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
+    lot: NotRequired[LotCode | None]
+    """The goods' lot."""
     occurredAt: NotRequired[str | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     op: Literal["adjust"]
@@ -2128,6 +2232,8 @@ class BatchCommandCount(TypedDict):
     In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
     and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
     """
+    lots: NotRequired[list[LotUnits]]
+    """The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots."""
     occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["count"]
@@ -2146,8 +2252,12 @@ class BatchCommandSale(TypedDict):
 
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
     occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["sale"]
@@ -2406,9 +2516,15 @@ class BatchCommandDismissRefund(TypedDict):
 class BatchCommandShipTransfer(TypedDict):
     """Ships the goods of a requested transfer."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled."""
     op: Literal["shipTransfer"]
@@ -2766,6 +2882,8 @@ class Count(TypedDict):
     In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
     and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
     """
+    lots: NotRequired[list[LotUnits]]
+    """The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots."""
     occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: NotRequired[Reason | None]
@@ -2820,6 +2938,18 @@ class CounterReport(TypedDict):
     """The name by which colleagues know it."""
     status: CounterStatus
     """How far it is."""
+
+
+@final
+class DateListRow(TypedDict):
+    """A row whose dates are worth checking."""
+
+    itemId: ItemId
+    """The item."""
+    lots: list[StoreLot]
+    """All lots of which units may be left, by their dates."""
+    onHand: int
+    """The units on record."""
 
 
 @final
@@ -3189,6 +3319,18 @@ class KeySecrets(TypedDict):
 
 
 @final
+class LabelLot(TypedDict):
+    """What a GS1 label says about its lot."""
+
+    expiresOn: NotRequired[str | None]
+    """The last day on which it may be sold."""
+    lot: NotRequired[LotCode | None]
+    """The lot's code."""
+    status: NotRequired[str | None]
+    """`RECALLED`, `EXPIRED`, or `SHORT_DATED` within the item's `minShelfLifeDays`. Absent if the lot may be sold."""
+
+
+@final
 class LineBody(TypedDict):
     """A quantity of one item in one store."""
 
@@ -3216,6 +3358,55 @@ class LostItem(TypedDict):
     """The unit of its quantity, if that is not whole pieces."""
     value: NotRequired[Money | None]
     """Its value, with each loss at the cost of its time, if the item has one."""
+
+
+@final
+class LotPage(TypedDict):
+    """Lots, by store and then by their dates."""
+
+    lots: list[StoreLot]
+    """The lots of which units may be left."""
+    next: NotRequired[StoreId | None]
+    """In the chain's list, the value of `after` for the next page. A page has whole stores."""
+    today: str
+    """The current day in the chain's time zone."""
+
+
+LotStay = TypedDict(
+    "LotStay",
+    {
+        "blockedQty": int,
+        "byDate": NotRequired[bool],
+        "expiresOn": str | None,
+        "from": str,
+        "likelyQty": int,
+        "maxQty": int,
+        "receivedQty": int,
+        "reference": NotRequired[str | None],
+        "soldQty": int,
+        "storeId": StoreId,
+        "transferredInQty": int,
+        "transferredOutQty": int,
+        "until": NotRequired[str | None],
+        "writtenOffQty": int,
+    },
+)
+
+
+@final
+class LotTrace(TypedDict):
+    """Where a lot came in and went."""
+
+    itemId: ItemId
+    """The item."""
+    ledgerStartsAt: NotRequired[str | None]
+    """The time of the oldest ledger record, if older ones are trimmed. Stays that ended before it may be missing."""
+    lot: LotCode
+    """The lot's code."""
+    stopSale: NotRequired[StoppedLot | None]
+    """Present while the lot is recalled."""
+    stores: list[LotStay]
+    """The stores that have had it or may have had it, ordered by id."""
 
 
 @final
@@ -3264,6 +3455,8 @@ class Movement(TypedDict):
     """For a book entry of a negative balance: how far that is below 0."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
+    expiresOn: NotRequired[str | None]
+    """That lot's date."""
     firstSeq: NotRequired[int | None]
     """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
     holdId: NotRequired[str | None]
@@ -3277,6 +3470,13 @@ class Movement(TypedDict):
     `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
     `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
     `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
+    """
+    lot: NotRequired[LotCode | None]
+    """The lot that the request or its label named, if it named exactly one."""
+    lots: NotRequired[list[LotUnits]]
+    """
+    The units by lot, if the request named any. A `POLICY` movement with the `reasonCode` `LOTS` changes nothing: it keeps the
+    lots of a report whose goods were booked already, withdraws those of a voided one, or saves the row's lots before a trim.
     """
     lowStockAt: NotRequired[int | None]
     """The row's low-stock level after the movement. Absent if it has none."""
@@ -3368,10 +3568,14 @@ class NewApiKey(TypedDict):
 class NewBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     holdId: NotRequired[HoldId | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     lines: list[LineBody]
     """The units to block."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. The lines must then be of one item."""
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
     reference: NotRequired[Reference | None]
@@ -3464,6 +3668,14 @@ class NewLaunch(TypedDict):
 
 
 @final
+class NewLotStopSale(TypedDict):
+    """Recalls one lot in every store."""
+
+    reason: Reason
+    """What staff are told, such as the number of a recall."""
+
+
+@final
 class NewRefund(TypedDict):
     """Makes a refund due, or records one that was paid already, in any state of the order."""
 
@@ -3489,10 +3701,14 @@ class NewReturn(TypedDict):
 
     blocked: NotRequired[bool]
     """Whether the units are not sellable. They then arrive in a new block."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. The lines must then be of one item."""
     occurredAt: NotRequired[str | None]
     """When the units came back, in RFC 3339."""
     reason: NotRequired[Reason | None]
@@ -3626,12 +3842,18 @@ class NewTransfer(TypedDict):
     """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     fromBlockId: NotRequired[HoldId | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: NotRequired[StoreId | None]
     """The source store, whose stock the transfer takes."""
     itemId: ItemId
     """The item to send."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. Without one, a store's transfer carries the lots that it may have taken."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     qty: Quantity
@@ -4024,8 +4246,14 @@ class Receive(TypedDict):
     """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: Quantity
@@ -4050,6 +4278,8 @@ class ReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
     cost: NotRequired[ItemCost | None]
     """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     ifOpenQty: NotRequired[int | None]
     """
     If given, the request is refused unless this many units are in transit. With a `reporter`, it may also be the units that
@@ -4057,6 +4287,10 @@ class ReceiveTransfer(TypedDict):
     """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. Defaults to the lots that were shipped or announced."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
     qty: NotRequired[Quantity | None]
@@ -4780,11 +5014,15 @@ class BatchCommandRelease(TypedDict):
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     holdId: NotRequired[HoldId | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
     """The units to block."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. The lines must then be of one item."""
     op: Literal["block"]
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
@@ -4796,12 +5034,16 @@ class BatchCommandBlock(TypedDict):
 class BatchCommandReleaseBlock(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: NotRequired[LotCode | None]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
@@ -4820,12 +5062,16 @@ class BatchCommandReleaseBlock(TypedDict):
 class BatchCommandWriteOff(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: NotRequired[LotCode | None]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
@@ -4848,10 +5094,16 @@ class BatchCommandReceive(TypedDict):
     """The invoice cost of a `DELIVERY`. Defaults to that of the expected delivery that has its `reference`."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["receive"]
@@ -5076,11 +5328,15 @@ class BatchCommandReturnOrder(TypedDict):
 
     blocked: NotRequired[bool]
     """Whether the units are not sellable. They then arrive in a new block."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the order's `version`."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. The lines must then be of one item."""
     occurredAt: NotRequired[str | None]
     """When the units came back, in RFC 3339."""
     op: Literal["returnOrder"]
@@ -5123,6 +5379,8 @@ class BatchCommandTransfer(TypedDict):
     """The cost at which a supplier's goods were ordered. Receipts that state none are booked at it."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     fromBlockId: NotRequired[HoldId | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: NotRequired[StoreId | None]
@@ -5130,6 +5388,10 @@ class BatchCommandTransfer(TypedDict):
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
     """The item to send."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. Without one, a store's transfer carries the lots that it may have taken."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     op: Literal["transfer"]
@@ -5157,6 +5419,8 @@ class BatchCommandReceiveTransfer(TypedDict):
     """Whether `qty` may exceed what is in transit or, between stores, was lost there. All of it is booked."""
     cost: NotRequired[ItemCost | None]
     """The invoice cost of a supplier's goods. Defaults to the delivery's."""
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """
@@ -5165,6 +5429,10 @@ class BatchCommandReceiveTransfer(TypedDict):
     """
     ifVersion: NotRequired[int | None]
     """If given, the request is refused unless this is still the transfer's `version`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. Defaults to the lots that were shipped or announced."""
+    lots: NotRequired[list[LotUnits]]
+    """In place of `lot` and `expiresOn`, for goods of several lots. Units that it leaves out have no lot."""
     occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339. A time before `shippedAt` is refused."""
     op: Literal["receiveTransfer"]
@@ -5219,6 +5487,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     itemId: ItemId
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: NotRequired[int | None]
+    """How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
@@ -5261,6 +5531,8 @@ class BatchCommandPatchCatalogItem(TypedDict):
     itemId: ItemId
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: NotRequired[int | None]
+    """How many days before their date the item's lots go off sale, up to 3650. 0 removes it."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["patchCatalogItem"]
@@ -5321,6 +5593,8 @@ class BatchCommandStoreEvent(TypedDict):
     delta: NotRequired[int | None]
     """The units that an `ADJUSTMENT` adds, or removes if it is negative. It must not be 0."""
     eventId: EventId
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     idempotencyKey: NotRequired[str | None]
     itemId: NotRequired[ItemId | None]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
@@ -5331,6 +5605,10 @@ class BatchCommandStoreEvent(TypedDict):
     """
     lines: NotRequired[list[EventLine] | None]
     """The units that left in a `FULFILLMENT`."""
+    lot: NotRequired[LotCode | None]
+    """The goods' lot. A GS1 label in `code` supplies the lot and the date, except to a `COUNT`."""
+    lots: NotRequired[list[LotUnits] | None]
+    """The units of a `RECEIPT` or a `COUNT` by lot. Such a count is a date check."""
     occurredAt: str
     op: Literal["storeEvent"]
     orderId: NotRequired[OrderId | None]
@@ -5494,6 +5772,8 @@ class CatalogEntry(TypedDict):
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: NotRequired[int | None]
+    """How many days before their date the item's lots go off sale, up to 3650. If absent, it stays as it is. 0 removes it."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     replaceLaterCosts: NotRequired[bool]
@@ -5533,6 +5813,8 @@ class CatalogPatch(TypedDict):
     """If set, the request is refused with `version_conflict` unless the entry has this `version`, or with 0 does not exist."""
     keepQuantities: NotRequired[bool]
     """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
+    minShelfLifeDays: NotRequired[int | None]
+    """How many days before their date the item's lots go off sale, up to 3650. 0 removes it."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     removeCodes: NotRequired[list[Code]]
@@ -5578,6 +5860,22 @@ class CountList(TypedDict):
     """The rows, with the most useful count first."""
     storeId: StoreId
     """The store."""
+
+
+@final
+class DateList(TypedDict):
+    """A store's work on lots for today."""
+
+    datedItemIds: list[ItemId]
+    """The store's items that have had an expiry date in any store."""
+    rows: list[DateListRow]
+    """The rows that are most likely to have goods which expire within a week, the most urgent first."""
+    storeId: StoreId
+    """The store."""
+    tasks: list[LotTask]
+    """The open blocks of recalled lots, and then those of expired ones."""
+    today: str
+    """The current day in the chain's time zone."""
 
 
 DatedCost = TypedDict(
@@ -5628,10 +5926,14 @@ class DeadLetterGroups(TypedDict):
 class EndBlock(TypedDict):
     """Releases or writes off blocked units."""
 
+    expiresOn: NotRequired[str | None]
+    """The last day on which the goods may be sold."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    lot: NotRequired[LotCode | None]
+    """The lot of written-off goods. Defaults to that of the block."""
     occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
@@ -5812,10 +6114,14 @@ class OffSale(TypedDict):
 
     itemIds: list[ItemId]
     """The items under a stop-sale, with their aliases and the kits that contain them, ordered by id."""
+    lots: NotRequired[list[StoppedLot]]
+    """The recalled lots. Empty if there are none."""
     seq: int
     """The sequence number of the last ledger record that the lists include."""
     stores: list[StoreEntry]
     """The caller's stores that are paused or closed now, ordered by id."""
+    timeZone: NotRequired[str | None]
+    """The chain's time zone, in which a lot's last day ends. Absent until it is set, which means UTC."""
     upcoming: NotRequired[list[UpcomingItem]]
     """The items whose launch has yet to start, with their aliases and kits, ordered by id. Empty if there are none."""
 
@@ -6276,6 +6582,8 @@ class CatalogItem(TypedDict):
     """Present while the item has a launch of its own."""
     mergedInto: NotRequired[ItemId | None]
     """If the id is an alias, the item into which it was merged."""
+    minShelfLifeDays: NotRequired[int]
+    """How many days before their date the item's lots go off sale. Absent if it is 0."""
     name: ItemName | None
     """The name, or null if it has none."""
     onHand: NotRequired[int | None]
@@ -6307,6 +6615,8 @@ class CatalogPage(TypedDict):
     """If an item was found by `code`, the number of its units that one scan of that code stands for."""
     items: list[CatalogItem]
     """The entries, in the order in which they were first put."""
+    label: NotRequired[LabelLot | None]
+    """If an item was found by a `code` that is a GS1 label with a lot or a date, those, and whether the lot may be sold."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
     rowlessDigest: NotRequired[str | None]

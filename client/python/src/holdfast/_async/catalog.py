@@ -20,7 +20,7 @@ class AsyncCatalog(AsyncMethods):
         page = await self._send(types.CatalogPage, self._read("/catalog", {"code": code}))
         if not page["items"] or page.get("weightRequired"):
             return None
-        return CodeMatch(page["items"][0], page.get("codeQty") or 1)
+        return CodeMatch(page["items"][0], page.get("codeQty") or 1, page.get("label"))
 
     def catalog(
         self,

@@ -320,6 +320,7 @@ class AsyncMethods(AsyncBase):
         item_id: Id,
         *,
         stage: Literal["OPEN", "SHIPPED"] | None = None,
+        lot: Id | None = None,
         since: str | datetime | None = None,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
@@ -333,10 +334,57 @@ class AsyncMethods(AsyncBase):
             types.ItemOrder,
             route("/catalog/{}/orders", item_id),
             "orders",
-            {"stage": stage, "since": since},
+            {"stage": stage, "lot": lot, "since": since},
             page_size,
             cursor,
         )
+
+    async def store_lots(
+        self, store_id: Id, *, item_id: Id | None = None, expires_by: str | date | None = None
+    ) -> types.LotPage:
+        """Returns the lots that a store may have, each with its likely and its largest possible quantity."""
+        call = self._read(route("/stores/{}/lots", store_id), {"itemId": item_id, "expiresBy": expires_by})
+        return await self._send(types.LotPage, call)
+
+    def lots(
+        self,
+        *,
+        item_id: Id | None = None,
+        expires_by: str | date | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.StoreLot]:
+        """Iterates over the lots of all stores, by store and date."""
+        return self._pages(
+            types.StoreLot, "/lots", "lots", {"itemId": item_id, "expiresBy": expires_by}, page_size, cursor
+        )
+
+    async def date_list(self, store_id: Id, *, limit: int | None = None) -> types.DateList:
+        """Returns the rows whose dates a store should check today, and its blocked lots."""
+        call = self._read(route("/stores/{}/date-list", store_id), {"limit": limit})
+        return await self._send(types.DateList, call)
+
+    async def lot_trace(self, item_id: Id, lot: Id) -> types.LotTrace:
+        """Returns where a lot came in and went.
+
+        `item_orders()` with its `lot` lists the orders that may have had it.
+        """
+        call = self._read(route("/catalog/{}/lots/{}", item_id, lot))
+        return await self._send(types.LotTrace, call)
+
+    async def stop_lot_sale(
+        self, item_id: Id, lot: Id, body: types.NewLotStopSale, *, idempotency_key: Id | None = None
+    ) -> types.StoppedLots:
+        """Blocks what may be left of a lot in every store, and what arrives later."""
+        call = write("PUT", route("/catalog/{}/lots/{}/stop-sale", item_id, lot), body, idempotency_key)
+        return await self._send(types.StoppedLots, call)
+
+    async def resume_lot_sale(
+        self, item_id: Id, lot: Id, *, idempotency_key: Id | None = None
+    ) -> types.StoppedLots:
+        """Ends the recall of a lot, and releases its open blocks."""
+        call = write("DELETE", route("/catalog/{}/lots/{}/stop-sale", item_id, lot), None, idempotency_key)
+        return await self._send(types.StoppedLots, call)
 
     async def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
         """Reserves all lines or none.

@@ -1,6 +1,6 @@
 """The result of a barcode look-up, which the blocking and the asyncio client share."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from holdfast import types
 
@@ -11,3 +11,5 @@ class CodeMatch:
 
     item: types.CatalogItem
     qty: int
+    label: types.LabelLot | None = field(default=None, compare=False)
+    """The lot and date of a GS1 label. It has a `status` if that lot must not be sold."""

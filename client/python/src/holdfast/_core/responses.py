@@ -12,8 +12,8 @@ EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.CatalogItem: ("costHistory",),
     types.ItemMovements: ("otherLostValues",),
     types.LostItem: ("otherValues",),
-    types.Movement: ("signals",),
-    types.OffSale: ("upcoming",),
+    types.Movement: ("lots", "signals"),
+    types.OffSale: ("lots", "upcoming"),
     types.Order: (
         "cancellations",
         "edits",

@@ -12,6 +12,7 @@ import io.holdfast.model.CatalogItem;
 import io.holdfast.model.Enrolment;
 import io.holdfast.model.FeedQuery;
 import io.holdfast.model.Hold;
+import io.holdfast.model.LabelLot;
 import io.holdfast.model.NewHold;
 import io.holdfast.model.Row;
 import io.holdfast.model.RowAt;
@@ -76,7 +77,8 @@ public class AsyncHoldfastClient extends AsyncMethods implements AutoCloseable {
     return caller.send(() -> caller.consistent(Call.read("/catalog").with("code", code)), page ->
         Optional.ofNullable(page.path("items").get(0))
             .filter(it -> !page.path("weightRequired").asBoolean(false))
-            .map(it -> new CodeMatch(new CatalogItem(it), page.path("codeQty").asLong(1))));
+            .map(it -> new CodeMatch(new CatalogItem(it), page.path("codeQty").asLong(1),
+                page.hasNonNull("label") ? new LabelLot(page.get("label")) : null)));
   }
 
   /** Returns the enrolments that are not redeemed, including expired ones. */

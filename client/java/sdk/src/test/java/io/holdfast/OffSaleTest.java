@@ -9,11 +9,15 @@ import io.holdfast.error.InsufficientStockException;
 import io.holdfast.model.CatalogEntry;
 import io.holdfast.model.CatalogItem;
 import io.holdfast.model.CatalogQuery;
+import io.holdfast.model.ItemCode;
 import io.holdfast.model.ItemCost;
 import io.holdfast.model.ItemOrder;
 import io.holdfast.model.ItemOrdersQuery;
 import io.holdfast.model.ItemReportQuery;
+import io.holdfast.model.LotsQuery;
 import io.holdfast.model.NewLaunch;
+import io.holdfast.model.NewLotStopSale;
+import io.holdfast.model.NewReceipt;
 import io.holdfast.model.NewSku;
 import io.holdfast.model.NewStopSale;
 import io.holdfast.model.NewTransfer;
@@ -33,7 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Store records, stop-sales, launches, transfer requests and costs, against the real cluster. */
+/** Store records, stop-sales, lots, launches, transfer requests and costs, against the real cluster. */
 class OffSaleTest {
   private static final HoldfastClient CLIENT = Programs.cluster().build();
 
@@ -76,6 +80,22 @@ class OffSaleTest {
     var shipped = ItemOrdersQuery.builder().stage(ItemOrdersQuery.Stage.SHIPPED).since(Instant.EPOCH).build();
     assertEquals(List.of(), CLIENT.itemOrders(item, shipped).toList());
     assertNull(CLIENT.resumeSale(item).stopSale());
+  }
+
+  @Test
+  void aRecallBlocksOneLotAndItsLabelSaysSo() {
+    CLIENT.putCatalogItem(item, CatalogEntry.builder().codes(ItemCode.builder().code("5012345678900").build()).build());
+    CLIENT.receive(store, item, NewReceipt.builder().qty(4).lot("A/1").expiresOn("2099-01-31").build());
+    CLIENT.receive(store, item, NewReceipt.builder().qty(6).lot("B").expiresOn("2099-02-28").build());
+    var early = CLIENT.lots(LotsQuery.builder().itemId(item).expiresBy("2099-01-31").build());
+    assertEquals(List.of("A/1"), early.stream().map(it -> it.lot()).toList());
+    assertEquals(2, CLIENT.storeLots(store).lots().size());
+
+    CLIENT.stopLotSale(item, "A/1", NewLotStopSale.builder().reason("recall").build());
+    assertEquals(4, CLIENT.lotTrace(item, "A/1").stores().getFirst().blockedQty());
+    assertEquals("RECALLED", CLIENT.dateList(store).tasks().getFirst().cause());
+    assertEquals("RECALLED", CLIENT.itemWithCode("010501234567890010A/1").orElseThrow().label().status());
+    assertEquals(List.of(), CLIENT.resumeLotSale(item, "A/1").lots());
   }
 
   @Test

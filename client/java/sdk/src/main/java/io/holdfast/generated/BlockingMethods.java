@@ -369,6 +369,63 @@ public abstract class BlockingMethods {
     return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read(Call.path("/catalog/{itemId}/orders", itemId)).with(query)), "orders", "after", 1000, ItemOrder::new));
   }
 
+  /** List the lots that a store may have: <code>GET /stores/{storeId}/lots</code>. */
+  public LotPage storeLots(String storeId) {
+    return storeLots(storeId, null);
+  }
+
+  /** List the lots that a store may have: <code>GET /stores/{storeId}/lots</code>. */
+  public LotPage storeLots(String storeId, StoreLotsQuery query) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read(Call.path("/stores/{storeId}/lots", storeId)).with(query)), LotPage::new));
+  }
+
+  /** List the lots of all stores: <code>GET /lots</code>. */
+  public Pages<StoreLot> lots() {
+    return lots(null);
+  }
+
+  /** List the lots of all stores: <code>GET /lots</code>. */
+  public Pages<StoreLot> lots(LotsQuery query) {
+    return new Pages<>(new AsyncPages<>(caller, caller.consistent(Call.read("/lots").with(query)), "lots", "after", 1000, StoreLot::new));
+  }
+
+  /** List the rows whose dates a store should check, and its blocked lots: <code>GET /stores/{storeId}/date-list</code>. */
+  public DateList dateList(String storeId) {
+    return dateList(storeId, null);
+  }
+
+  /** List the rows whose dates a store should check, and its blocked lots: <code>GET /stores/{storeId}/date-list</code>. */
+  public DateList dateList(String storeId, DateListQuery query) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read(Call.path("/stores/{storeId}/date-list", storeId)).with(query)), DateList::new));
+  }
+
+  /** Show where a lot came in and went: <code>GET /catalog/{itemId}/lots/{lot}</code>. */
+  public LotTrace lotTrace(String itemId, String lot) {
+    return Caller.await(caller.send(() -> caller.consistent(Call.read(Call.path("/catalog/{itemId}/lots/{lot}", itemId, lot))), LotTrace::new));
+  }
+
+  /** Block what may be left of a lot in every store, and what arrives later: <code>PUT /catalog/{itemId}/lots/{lot}/stop-
+   * sale</code>. */
+  public StoppedLots stopLotSale(String itemId, String lot, NewLotStopSale body) {
+    return stopLotSale(itemId, lot, body, null);
+  }
+
+  /** Block what may be left of a lot in every store, and what arrives later: <code>PUT /catalog/{itemId}/lots/{lot}/stop-
+   * sale</code>. */
+  public StoppedLots stopLotSale(String itemId, String lot, NewLotStopSale body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("PUT", Call.path("/catalog/{itemId}/lots/{lot}/stop-sale", itemId, lot), body, idempotencyKey), StoppedLots::new));
+  }
+
+  /** End the recall of a lot, and release its open blocks: <code>DELETE /catalog/{itemId}/lots/{lot}/stop-sale</code>. */
+  public StoppedLots resumeLotSale(String itemId, String lot) {
+    return resumeLotSale(itemId, lot, null);
+  }
+
+  /** End the recall of a lot, and release its open blocks: <code>DELETE /catalog/{itemId}/lots/{lot}/stop-sale</code>. */
+  public StoppedLots resumeLotSale(String itemId, String lot, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}/lots/{lot}/stop-sale", itemId, lot), null, idempotencyKey), StoppedLots::new));
+  }
+
   /** Create a multi-line hold atomically: <code>POST /holds</code>. */
   public Hold hold(NewHold body) {
     return hold(body, null);

@@ -22,6 +22,12 @@ public final class Adjust extends JsonModel {
   /** If given, the request is refused unless the row is at this version. May be null. */
   public Long expectedVersion() { return read("expectedVersion", node -> node.asLong(0)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
+  /** The goods' lot. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
   /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
 
@@ -51,6 +57,12 @@ public final class Adjust extends JsonModel {
 
     /** If given, the request is refused unless the row is at this version. */
     public Builder expectedVersion(Long value) { set("expectedVersion", value, true); return this; }
+
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
+    /** The goods' lot. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

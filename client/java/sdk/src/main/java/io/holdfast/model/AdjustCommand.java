@@ -22,10 +22,16 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
   /** If given, the request is refused unless the row is at this version. May be null. */
   public Long expectedVersion() { return read("expectedVersion", node -> node.asLong(0)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
 
   public String itemId() { return read("itemId", node -> node.asString("")); }
+
+  /** The goods' lot. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -61,9 +67,15 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
     /** If given, the request is refused unless the row is at this version. */
     public Builder expectedVersion(Long value) { set("expectedVersion", value, true); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The goods' lot. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -17,6 +17,9 @@ public final class BlockCommand extends JsonModel implements BatchCommand {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static BlockCommand fromPlain(Map<String, Object> fields) { return new BlockCommand(Json.tree(fields)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", node -> node.asString("")); }
 
@@ -25,6 +28,9 @@ public final class BlockCommand extends JsonModel implements BatchCommand {
 
   /** The units to block. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The goods' lot. The lines must then be of one item. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
@@ -39,6 +45,9 @@ public final class BlockCommand extends JsonModel implements BatchCommand {
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "block", false); }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
@@ -49,6 +58,9 @@ public final class BlockCommand extends JsonModel implements BatchCommand {
 
     /** The units to block. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The goods' lot. The lines must then be of one item. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
     public Builder reason(String value) { set("reason", value, false); return this; }

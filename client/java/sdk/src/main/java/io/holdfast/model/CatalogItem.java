@@ -46,6 +46,9 @@ public final class CatalogItem extends JsonModel {
   /** If the id is an alias, the item into which it was merged. May be null. */
   public String mergedInto() { return read("mergedInto", node -> node.asString("")); }
 
+  /** How many days before their date the item's lots go off sale. Absent if it is 0. May be null. */
+  public Long minShelfLifeDays() { return read("minShelfLifeDays", node -> node.asLong(0)); }
+
   /** The name, or null if it has none. May be null. */
   public String name() { return read("name", node -> node.asString("")); }
 

@@ -6,6 +6,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -43,6 +45,9 @@ public final class CountCommand extends JsonModel implements BatchCommand {
    * that record and before <code>occurredAt</code>, but not confirms and <code>IMMEDIATE</code> payments, whose goods may
    * still be on the shelf. May be null. */
   public Long lastSeenSeq() { return read("lastSeenSeq", node -> node.asLong(0)); }
+
+  /** The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -100,6 +105,12 @@ public final class CountCommand extends JsonModel implements BatchCommand {
      * that record and before <code>occurredAt</code>, but not confirms and <code>IMMEDIATE</code> payments, whose goods may
      * still be on the shelf. */
     public Builder lastSeenSeq(Long value) { set("lastSeenSeq", value, true); return this; }
+
+    /** The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, false); return this; }
+
+    /** The counted units by lot, which makes the count a date check. Units that it leaves out are of unknown lots. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

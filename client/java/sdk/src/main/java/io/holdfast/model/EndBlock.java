@@ -18,12 +18,18 @@ public final class EndBlock extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static EndBlock fromPlain(Map<String, Object> fields) { return new EndBlock(Json.tree(fields)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
    * be null. */
   public Long ifOpenQty() { return read("ifOpenQty", node -> node.asLong(0)); }
 
   /** The units to end, which requires an <code>Idempotency-Key</code>. Without it, all that are still blocked. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The lot of written-off goods. Defaults to that of the block. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods,
    * and ignores it. May be null. */
@@ -43,6 +49,9 @@ public final class EndBlock extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
     public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
 
@@ -54,6 +63,9 @@ public final class EndBlock extends JsonModel {
 
     /** The units to end, which requires an <code>Idempotency-Key</code>. Without it, all that are still blocked. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The lot of written-off goods. Defaults to that of the block. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods,
      * and ignores it. */

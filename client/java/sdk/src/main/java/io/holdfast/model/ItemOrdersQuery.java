@@ -18,6 +18,9 @@ public final class ItemOrdersQuery extends JsonModel {
   /** Which orders to list. The default is <code>OPEN</code>. May be null. */
   public String stage() { return read("stage", node -> node.asString("")); }
 
+  /** Only the orders that may have units of this lot. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
   /** With <code>SHIPPED</code>, only units that were booked from this time on. May be null. */
   public Instant since() { return read("since", node -> Instant.parse(node.asString())); }
 
@@ -36,6 +39,9 @@ public final class ItemOrdersQuery extends JsonModel {
 
     /** Which orders to list. The default is <code>OPEN</code>. */
     public Builder stage(Stage value) { set("stage", value, false); return this; }
+
+    /** Only the orders that may have units of this lot. */
+    public Builder lot(String value) { set("lot", value, false); return this; }
 
     /** With <code>SHIPPED</code>, only units that were booked from this time on. */
     public Builder since(Instant value) { set("since", value, false); return this; }

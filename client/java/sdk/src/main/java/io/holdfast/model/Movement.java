@@ -54,6 +54,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The id that the store assigned to the event that caused the movement. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
+  /** That lot's date. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** The first record of the same command. Absent on that record, and on movements that only reserve or release. May be null. */
   public Long firstSeq() { return read("firstSeq", node -> node.asLong(0)); }
 
@@ -72,6 +75,14 @@ public final class Movement extends JsonModel implements LedgerRecord {
    * <code>REACTIVATED</code>, <code>COMMITTED</code>, <code>BLOCKED</code>, <code>WRITTEN_OFF</code>, <code>EXPECTED</code>
    * or <code>REVERSED</code>. */
   public String kind() { return read("kind", node -> node.asString("")); }
+
+  /** The lot that the request or its label named, if it named exactly one. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** The units by lot, if the request named any. A <code>POLICY</code> movement with the <code>reasonCode</code>
+   * <code>LOTS</code> changes nothing: it keeps the lots of a report whose goods were booked already, withdraws those of a
+   * voided one, or saves the row's lots before a trim. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** The row's low-stock level after the movement. Absent if it has none. May be null. */
   public Long lowStockAt() { return read("lowStockAt", node -> node.asLong(0)); }

@@ -17,11 +17,17 @@ public final class NewBlock extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewBlock fromPlain(Map<String, Object> fields) { return new NewBlock(Json.tree(fields)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", node -> node.asString("")); }
 
   /** The units to block. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The goods' lot. The lines must then be of one item. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
   public String reason() { return read("reason", node -> node.asString("")); }
@@ -34,6 +40,9 @@ public final class NewBlock extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
@@ -42,6 +51,9 @@ public final class NewBlock extends JsonModel {
 
     /** The units to block. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The goods' lot. The lines must then be of one item. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
     public Builder reason(String value) { set("reason", value, false); return this; }

@@ -21,11 +21,17 @@ public final class NewReturn extends JsonModel {
   /** Whether the units are not sellable. They then arrive in a new block. */
   public boolean blocked() { return at("blocked").asBoolean(false); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", node -> node.asLong(0)); }
 
   /** The returned units, each under the store that it left from. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The goods' lot. The lines must then be of one item. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When the units came back, in RFC 3339. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -52,6 +58,9 @@ public final class NewReturn extends JsonModel {
     /** Whether the units are not sellable. They then arrive in a new block. */
     public Builder blocked(boolean value) { set("blocked", value, false); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
@@ -63,6 +72,9 @@ public final class NewReturn extends JsonModel {
 
     /** The returned units, each under the store that it left from. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The goods' lot. The lines must then be of one item. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the units came back, in RFC 3339. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -56,6 +56,9 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
   /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
   public boolean keepQuantities() { return at("keepQuantities").asBoolean(false); }
 
+  /** How many days before their date the item's lots go off sale, up to 3650. 0 removes it. May be null. */
+  public Long minShelfLifeDays() { return read("minShelfLifeDays", node -> node.asLong(0)); }
+
   /** The name that people know the item by. May be null. */
   public String name() { return read("name", node -> node.asString("")); }
 
@@ -131,6 +134,12 @@ public final class PatchCatalogItemCommand extends JsonModel implements BatchCom
 
     /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
     public Builder keepQuantities(boolean value) { set("keepQuantities", value, false); return this; }
+
+    /** How many days before their date the item's lots go off sale, up to 3650. 0 removes it. */
+    public Builder minShelfLifeDays(long value) { set("minShelfLifeDays", value, true); return this; }
+
+    /** How many days before their date the item's lots go off sale, up to 3650. 0 removes it. */
+    public Builder minShelfLifeDays(Long value) { set("minShelfLifeDays", value, true); return this; }
 
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }

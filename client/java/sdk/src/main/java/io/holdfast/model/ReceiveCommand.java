@@ -6,6 +6,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -24,6 +26,9 @@ public final class ReceiveCommand extends JsonModel implements BatchCommand {
    * <code>occurredAt</code>. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
 
@@ -31,6 +36,13 @@ public final class ReceiveCommand extends JsonModel implements BatchCommand {
 
   /** <code>DELIVERY</code> (the default) or <code>RETURN</code>. May be null. */
   public String kind() { return read("kind", node -> node.asString("")); }
+
+  /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+   * lot. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -77,12 +89,26 @@ public final class ReceiveCommand extends JsonModel implements BatchCommand {
      * <code>occurredAt</code>. */
     public Builder eventId(String value) { set("eventId", value, true); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 
     /** <code>DELIVERY</code> (the default) or <code>RETURN</code>. */
     public Builder kind(Kind value) { set("kind", value, false); return this; }
+
+    /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, false); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     /** When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

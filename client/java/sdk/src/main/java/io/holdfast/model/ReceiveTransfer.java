@@ -6,6 +6,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -22,12 +24,22 @@ public final class ReceiveTransfer extends JsonModel {
   /** The invoice cost of a supplier's goods. Defaults to the delivery's. May be null. */
   public ItemCost cost() { return read("cost", ItemCost::new); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
    * units that this reporter has yet to report. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", node -> node.asLong(0)); }
 
   /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", node -> node.asLong(0)); }
+
+  /** The goods' lot. Defaults to the lots that were shipped or announced. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+   * lot. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** When the goods arrived, in RFC 3339. A time before <code>shippedAt</code> is refused. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -51,6 +63,9 @@ public final class ReceiveTransfer extends JsonModel {
     /** The invoice cost of a supplier's goods. Defaults to the delivery's. */
     public Builder cost(ItemCost value) { set("cost", value, true); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** If given, the request is refused unless this many units are in transit. With a <code>reporter</code>, it may also be the
      * units that this reporter has yet to report. */
     public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
@@ -64,6 +79,17 @@ public final class ReceiveTransfer extends JsonModel {
 
     /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** The goods' lot. Defaults to the lots that were shipped or announced. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, false); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     /** When the goods arrived, in RFC 3339. A time before <code>shippedAt</code> is refused. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -6,6 +6,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -16,8 +18,18 @@ public final class RequestShipment extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static RequestShipment fromPlain(Map<String, Object> fields) { return new RequestShipment(Json.tree(fields)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** If given, the request is refused unless this is still the transfer's <code>version</code>. May be null. */
   public Long ifVersion() { return read("ifVersion", node -> node.asLong(0)); }
+
+  /** The goods' lot. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+   * lot. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled.
    * May be null. */
@@ -32,11 +44,25 @@ public final class RequestShipment extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
 
     /** If given, the request is refused unless this is still the transfer's <code>version</code>. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** The goods' lot. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, false); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     /** When the goods left, in RFC 3339. With it, they are booked whatever the stock, and even if the request was cancelled. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

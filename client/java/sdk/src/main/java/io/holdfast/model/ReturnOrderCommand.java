@@ -21,6 +21,9 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
   /** Whether the units are not sellable. They then arrive in a new block. */
   public boolean blocked() { return at("blocked").asBoolean(false); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
 
@@ -29,6 +32,9 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
 
   /** The returned units, each under the store that it left from. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The goods' lot. The lines must then be of one item. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When the units came back, in RFC 3339. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -59,6 +65,9 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
     /** Whether the units are not sellable. They then arrive in a new block. */
     public Builder blocked(boolean value) { set("blocked", value, false); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     /** If given, the request is refused unless this is still the order's <code>version</code>. */
@@ -72,6 +81,9 @@ public final class ReturnOrderCommand extends JsonModel implements BatchCommand 
 
     /** The returned units, each under the store that it left from. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The goods' lot. The lines must then be of one item. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the units came back, in RFC 3339. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -20,6 +20,12 @@ public final class Sale extends JsonModel {
    * <code>occurredAt</code>. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
+  /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
   /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
 
@@ -54,6 +60,12 @@ public final class Sale extends JsonModel {
     /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires
      * <code>occurredAt</code>. */
     public Builder eventId(String value) { set("eventId", value, true); return this; }
+
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
+    /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

@@ -20,10 +20,16 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
    * <code>occurredAt</code>. May be null. */
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
 
   public String itemId() { return read("itemId", node -> node.asString("")); }
+
+  /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -64,9 +70,15 @@ public final class SaleCommand extends JsonModel implements BatchCommand {
      * <code>occurredAt</code>. */
     public Builder eventId(String value) { set("eventId", value, true); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The goods' lot. If the item is named by a GS1 label, that supplies the lot and the date. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

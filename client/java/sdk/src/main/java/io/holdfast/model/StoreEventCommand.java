@@ -43,6 +43,9 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
   public String eventId() { return read("eventId", node -> node.asString("")); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", node -> node.asString("")); }
 
@@ -56,6 +59,13 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
   /** The units that left in a <code>FULFILLMENT</code>. */
   public List<EventLine> lines() { return readList("lines", EventLine::new); }
+
+  /** The goods' lot. A GS1 label in <code>code</code> supplies the lot and the date, except to a <code>COUNT</code>. May be
+   * null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** The units of a <code>RECEIPT</code> or a <code>COUNT</code> by lot. Such a count is a date check. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
 
@@ -153,6 +163,9 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
     public Builder eventId(String value) { set("eventId", value, false); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
     /** The item. Every type but <code>FULFILLMENT</code> and <code>VOID</code> needs it or <code>code</code>. */
@@ -173,6 +186,15 @@ public final class StoreEventCommand extends JsonModel implements BatchCommand {
 
     /** The units that left in a <code>FULFILLMENT</code>. */
     public Builder lines(EventLine... values) { return lines(Arrays.asList(values)); }
+
+    /** The goods' lot. A GS1 label in <code>code</code> supplies the lot and the date, except to a <code>COUNT</code>. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
+
+    /** The units of a <code>RECEIPT</code> or a <code>COUNT</code> by lot. Such a count is a date check. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, true); return this; }
+
+    /** The units of a <code>RECEIPT</code> or a <code>COUNT</code> by lot. Such a count is a date check. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     public Builder occurredAt(Instant value) { set("occurredAt", value, false); return this; }
 

@@ -6,6 +6,8 @@ import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
@@ -26,6 +28,9 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
   /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asString())); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   /** A block whose units are shipped. They are not incoming, and arrive in a new block. May be null. */
   public String fromBlockId() { return read("fromBlockId", node -> node.asString("")); }
 
@@ -37,6 +42,13 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
 
   /** The item to send. */
   public String itemId() { return read("itemId", node -> node.asString("")); }
+
+  /** The goods' lot. Without one, a store's transfer carries the lots that it may have taken. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
+
+  /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+   * lot. */
+  public List<LotUnits> lots() { return readList("lots", LotUnits::new); }
 
   /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asString())); }
@@ -78,6 +90,9 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
     /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
     public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     /** A block whose units are shipped. They are not incoming, and arrive in a new block. */
     public Builder fromBlockId(String value) { set("fromBlockId", value, true); return this; }
 
@@ -88,6 +103,17 @@ public final class TransferCommand extends JsonModel implements BatchCommand {
 
     /** The item to send. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The goods' lot. Without one, a store's transfer carries the lots that it may have taken. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(List<LotUnits> value) { set("lots", value, false); return this; }
+
+    /** In place of <code>lot</code> and <code>expiresOn</code>, for goods of several lots. Units that it leaves out have no
+     * lot. */
+    public Builder lots(LotUnits... values) { return lots(Arrays.asList(values)); }
 
     /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }

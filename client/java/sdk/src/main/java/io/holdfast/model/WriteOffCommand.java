@@ -18,6 +18,9 @@ public final class WriteOffCommand extends JsonModel implements BatchCommand {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static WriteOffCommand fromPlain(Map<String, Object> fields) { return new WriteOffCommand(Json.tree(fields)); }
 
+  /** The last day on which the goods may be sold. May be null. */
+  public String expiresOn() { return read("expiresOn", node -> node.asString("")); }
+
   public String holdId() { return read("holdId", node -> node.asString("")); }
 
   /** May be null. */
@@ -29,6 +32,9 @@ public final class WriteOffCommand extends JsonModel implements BatchCommand {
 
   /** The units to end, which requires an <code>Idempotency-Key</code>. Without it, all that are still blocked. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** The lot of written-off goods. Defaults to that of the block. May be null. */
+  public String lot() { return read("lot", node -> node.asString("")); }
 
   /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods,
    * and ignores it. May be null. */
@@ -50,6 +56,9 @@ public final class WriteOffCommand extends JsonModel implements BatchCommand {
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "writeOff", false); }
 
+    /** The last day on which the goods may be sold. */
+    public Builder expiresOn(String value) { set("expiresOn", value, true); return this; }
+
     public Builder holdId(String value) { set("holdId", value, false); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
@@ -65,6 +74,9 @@ public final class WriteOffCommand extends JsonModel implements BatchCommand {
 
     /** The units to end, which requires an <code>Idempotency-Key</code>. Without it, all that are still blocked. */
     public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** The lot of written-off goods. Defaults to that of the block. */
+    public Builder lot(String value) { set("lot", value, true); return this; }
 
     /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods,
      * and ignores it. */
