@@ -14,7 +14,7 @@ use crate::retail::feed::{subscriptions, watch};
 use crate::retail::holds::{self, blocks};
 use crate::retail::stock::{availability, movements, sku, transfers};
 use crate::retail::stores::{self, groups};
-use crate::retail::{batch, catalog, dead_letters, orders, periods, report, stocktakes};
+use crate::retail::{batch, catalog, dead_letters, lots, orders, periods, report, stocktakes};
 use crate::{duration, setup};
 
 /// The example with which the top-level `--help` opens.
@@ -146,6 +146,9 @@ pub enum Command {
     /// A block is a hold: hold get shows one, and hold list --kind block lists them.
     #[command(subcommand)]
     Block(blocks::BlockCommand),
+    /// List lots and their expiry dates, check a shelf's dates, and recall a lot
+    #[command(subcommand)]
+    Lot(lots::LotCommand),
     /// Place, edit, pay, commit, pick, fulfil, cancel, refund and return orders
     #[command(subcommand)]
     Order(orders::OrderCommand),

@@ -86,6 +86,7 @@ fn start<'a>(cli: Cli, client: &'a Client, options: Options, out: &'a Output) ->
         Command::Extend(command) => Box::pin(command.run(client, out)),
         Command::Hold(command) => Box::pin(command.run(client, out)),
         Command::Block(command) => Box::pin(command.run(client, out)),
+        Command::Lot(command) => Box::pin(command.run(client, out)),
         Command::Order(command) => Box::pin(command.run(client, out)),
         Command::Transfer(command) => Box::pin(command.run(client, out)),
         Command::Stocktake(command) => Box::pin(command.run(client, out)),

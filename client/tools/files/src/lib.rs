@@ -9,6 +9,7 @@ mod error;
 #[cfg(test)]
 mod fuzz;
 mod input;
+pub mod lots;
 pub mod message;
 pub mod money;
 mod times;

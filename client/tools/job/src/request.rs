@@ -143,8 +143,8 @@ pub struct ImportRequest {
     pub as_stock: bool,
     /// Give weighed items the unit of their lines.
     pub adopt_units: bool,
-    /// Block the units of expired lots.
-    pub block_expired: bool,
+    /// `day-first` or `month-first`, for expiry dates.
+    pub date_order: Option<String>,
     /// Read a dash in place of a quantity as 0.
     pub dash_is_zero: bool,
     /// Take IDs exactly as written.

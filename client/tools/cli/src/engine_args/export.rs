@@ -23,6 +23,8 @@ enum What {
     Stores,
     /// The open requests, the transfers in transit and the expected deliveries
     Transfers,
+    /// The stock of the rows that have lots, by lot and expiry date
+    Lots,
 }
 
 impl From<What> for export::What {
@@ -34,6 +36,7 @@ impl From<What> for export::What {
             What::Catalog => Self::Catalog,
             What::Stores => Self::Stores,
             What::Transfers => Self::Transfers,
+            What::Lots => Self::Lots,
         }
     }
 }

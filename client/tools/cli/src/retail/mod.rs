@@ -6,6 +6,7 @@ pub mod catalog;
 pub mod dead_letters;
 pub mod feed;
 pub mod holds;
+pub mod lots;
 pub mod orders;
 pub mod periods;
 pub mod report;

@@ -52,7 +52,7 @@ impl Units {
     }
 
     /// Writes a quantity of `item`, as in `1.500 kg`.
-    pub(crate) fn amount(&self, qty: impl TryInto<i64>, item: &str) -> String {
+    pub fn amount(&self, qty: impl TryInto<i64>, item: &str) -> String {
         amounts::in_unit(qty.try_into().unwrap_or(i64::MAX), self.of(item))
     }
 

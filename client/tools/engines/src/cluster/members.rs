@@ -155,15 +155,20 @@ pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     newest.ok_or_else(|| last.into())
 }
 
-/// The epoch of the cluster, from the first node that responds and has not been replaced.
+/// The epoch of the cluster.
 pub(crate) async fn epoch(client: &Client) -> Result<String, Error> {
+    Ok(status(client).await?.epoch)
+}
+
+/// The status of the first node that responds and has not been replaced.
+pub(crate) async fn status(client: &Client) -> Result<Status, Error> {
     let replaced = client.replaced_epochs().await;
     let mut probes = FuturesUnordered::from_iter(client.endpoints().iter().map(|it| client.status_of(it)));
     let mut failure = Error::Unavailable { detail: "no node stated its epoch".to_owned(), problem: None };
     while let Some(response) = probes.next().await {
         match response {
             Ok(status) if status.epoch.is_empty() || replaced.contains(&status.epoch) => {}
-            Ok(status) => return Ok(status.epoch),
+            Ok(status) => return Ok(status),
             Err(error) => failure = error,
         }
     }

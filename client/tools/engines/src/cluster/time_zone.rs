@@ -21,6 +21,12 @@ pub async fn fetch(client: &Client) -> Result<TimeZone, Failure> {
     client.time_zone().await?.as_deref().map_or(Ok(TimeZone::UTC), named)
 }
 
+/// Returns the current day in the chain's zone.
+pub async fn today(client: &Client) -> Result<holdfast_sdk::api::Date, Failure> {
+    let today = fetch(client).await?.to_datetime(Timestamp::now()).date();
+    Ok(holdfast_sdk::api::Date((today - jiff::civil::date(1970, 1, 1)).get_days()))
+}
+
 /// Sets `zone` to the chain's, unless an option has stated one.
 pub async fn fill(client: &Client, zone: &mut Option<TimeZone>) -> CliResult {
     if zone.is_none() {

@@ -1,9 +1,10 @@
-//! `holdfast export`: writes rows, movements, open holds, the catalog, stores or open transfers in formats that other programs read.
+//! `holdfast export`: writes rows, movements, open holds, the catalog, stores, open transfers or lots in formats that other programs read.
 //! This module defines the columns.
 
 mod baselines;
 pub mod download;
 mod lines;
+mod lots;
 #[cfg(feature = "parquet")]
 mod parquet_file;
 mod past_rows;
@@ -158,6 +159,9 @@ const RECORD: &[Column] = &[
     ("reporter", Text),
     ("cost", Json),
     ("deficit", Number),
+    ("lot", Text),
+    ("expiresOn", Text),
+    ("lots", Json),
 ];
 
 /// The columns of one line of an open hold.
@@ -197,6 +201,7 @@ const CATALOG: &[Column] = &[
     ("currency", Text),
     ("stopSale", Text),
     (BASELINE, Text),
+    ("minShelfLifeDays", Number),
 ];
 
 /// The columns of a store.
@@ -243,6 +248,8 @@ pub enum What {
     Stores,
     /// The open requests, the transfers in transit and the expected deliveries.
     Transfers,
+    /// The stock of the rows that have lots, by lot.
+    Lots,
 }
 
 /// The options of an export.
@@ -351,6 +358,7 @@ impl ExportOptions {
             What::Catalog => CATALOG,
             What::Stores => STORE,
             What::Transfers => TRANSFER,
+            What::Lots => lots::COLUMNS,
         };
         let form = self.form();
         if let Some(at) = self.at {
@@ -423,6 +431,7 @@ impl ExportOptions {
                     lines.put(&with_cost(json!(transfer), transfer.cost.clone().map(Into::into)))?;
                 }
             }
+            What::Lots => lots::write(client, store, item.clone(), &mut lines).await?,
             What::Holds => {
                 let requests = request_holds(client, store.clone()).await?;
                 let mut holds = client.open_holds(store.as_ref()).await?;

@@ -1,4 +1,4 @@
-//! Keeps off sale the units that a file states as reserved or damaged, with up to two blocks for each row.
+//! Keeps off sale the units that a file states as reserved or damaged, with blocks of two kinds on each row.
 //!
 //! The client keeps no state, so it knows the blocks of earlier imports by their reasons, and replaces them if the file differs.
 
@@ -6,10 +6,13 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use holdfast_files::columns::OffSale;
 use holdfast_sdk::api::BatchCommand;
-use holdfast_sdk::model::{HoldId, ItemId, Refusal, StoreId, UtcMillis};
+use holdfast_sdk::model::{HoldId, ItemId, Lot, Refusal, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error, HoldQuery};
+use sha2::{Digest, Sha256};
+use uuid::Uuid;
 
 use super::current::CurrentRows;
+use super::lots::with_lots;
 use super::modes::history::{self, Since};
 use super::report::Tally;
 use super::run::RunLabel;
@@ -40,9 +43,9 @@ impl BlockPlan {
     ) -> Result<Self, Error> {
         let rows = &table.rows;
         let stated = || rows.iter().enumerate().filter_map(|(at, row)| Some((at, row, row.off_sale()?)));
-        let mut imported = HashMap::new();
+        let (mut imported, mut of_lots) = (HashMap::new(), HashMap::new());
         for store in BTreeSet::from_iter(stated().map(|(_, row, _)| &row.store)) {
-            read_imported(client, store, &mut imported).await?;
+            read_imported(client, store, &mut imported, &mut of_lots).await?;
         }
         let mut affected = Vec::new();
         for (position, row, off_sale) in stated() {
@@ -63,17 +66,28 @@ impl BlockPlan {
             let held = own.each_ref().map(|blocks| blocks.iter().map(|(_, units)| units).sum::<u64>());
             let existing = current.get(position);
             let [reserved, blocked] = existing.map_or([0; 2], |row| [row.reserved, row.blocked]);
-            let covered = [reserved.saturating_sub(blocked), blocked.saturating_sub(held[0] + held[1])];
+            // The units of the lots that the cluster blocks are no part of `off_sale`, so those blocks cover none of it.
+            let apart = of_lots.get(&id).copied().filter(|_| !rows[position].lots().is_empty()).unwrap_or(0);
+            let covered =
+                [reserved.saturating_sub(blocked), blocked.saturating_sub(held[0] + held[1] + apart)];
             let safety_stock = rows[position].over(existing.map_or_default(|row| row.state));
             let wanted = missing(off_sale, covered, &since, safety_stock.settings.safety_stock);
             let mut commands = Vec::new();
-            for kind in (0..REASONS.len()).filter(|&kind| wanted[kind] != held[kind]) {
-                commands.extend(blocks::block(
-                    HoldId::from_uuid(uuid::Uuid::now_v7()),
-                    &id,
-                    wanted[kind],
-                    kind,
-                ));
+            for (kind, lots) in [&[], rows[position].unfit_lots()].into_iter().enumerate() {
+                let parts = split(wanted[kind], lots);
+                let is_held = |(lot, units): &(Option<&Lot>, u64)| {
+                    own[kind].iter().any(|(hold, held)| held == units && block_id(*hold, *lot) == *hold)
+                };
+                if wanted[kind] == held[kind] && (lots.is_empty() || parts.iter().all(is_held)) {
+                    continue;
+                }
+                for (lot, units) in parts {
+                    let hold = block_id(HoldId::from_uuid(Uuid::now_v7()), lot);
+                    let named = lot.map(|lot| (lot.clone(), units));
+                    commands.extend(
+                        blocks::block(hold, &id, units, kind).map(|it| with_lots(it, named.as_slice())),
+                    );
+                }
                 commands.extend(own[kind].iter().map(|(hold, _)| blocks::release(*hold, kind)));
             }
             if !commands.is_empty() && !since.is_superseded {
@@ -123,6 +137,25 @@ impl BlockPlan {
     }
 }
 
+/// Divides `units` into a block for each of the `lots`, as far as they go, and one for the rest.
+fn split(mut units: u64, lots: &[(Lot, u64)]) -> Vec<(Option<&Lot>, u64)> {
+    let limits = lots.iter().map(|(lot, qty)| (Some(lot), *qty)).chain([(None, u64::MAX)]);
+    let take = |(lot, limit)| {
+        let taken = units.min(limit);
+        units -= taken;
+        (taken > 0).then_some((lot, taken))
+    };
+    limits.filter_map(take).collect()
+}
+
+/// Ends the ID of a lot's block in a hash of that lot. A list of holds has no lots, and a later import must know which one it is.
+fn block_id(hold: HoldId, lot: Option<&Lot>) -> HoldId {
+    let Some(lot) = lot else { return hold };
+    let mut bytes = hold.uuid().into_bytes();
+    bytes[13..].copy_from_slice(&Sha256::digest(lot.to_string())[..3]);
+    HoldId::from_uuid(Uuid::from_bytes(bytes))
+}
+
 /// Returns the promised and the unfit units that still need a block. The row has `covered` so many of each by itself, and those
 /// that have left `since` the file's time are not on hand any more. Damaged goods and promised goods are never the same units.
 fn missing(stated: OffSale, covered: [u64; 2], since: &Since, safety_stock: u64) -> [u64; 2] {
@@ -135,20 +168,24 @@ fn missing(stated: OffSale, covered: [u64; 2], since: &Since, safety_stock: u64)
     ]
 }
 
+/// Reads the blocks of imports, and the units that the cluster blocks for expired and recalled lots.
 async fn read_imported(
     client: &Client,
     store: &StoreId,
     found: &mut HashMap<RowId, Imported>,
+    of_lots: &mut HashMap<RowId, u64>,
 ) -> Result<(), Error> {
     let mut query = HoldQuery::default();
     (query.store_id, query.kind) = (Some(store.clone()), Some("BLOCK".to_owned()));
     loop {
         let page = client.find_holds(&query).await?;
         for hold in page.holds {
-            if let (Some(kind), [line]) = (blocks::kind(hold.reason.as_deref()), &hold.lines[..])
-                && let (Ok(id), Ok(item)) = (hold.hold_id.parse(), ItemId::new(&line.item_id))
-            {
+            let [line] = &hold.lines[..] else { continue };
+            let (Ok(id), Ok(item)) = (hold.hold_id.parse(), ItemId::new(&line.item_id)) else { continue };
+            if let Some(kind) = blocks::kind(hold.reason.as_deref()) {
                 found.entry((store.clone(), item)).or_default()[kind].push((id, line.reserved));
+            } else if blocks::is_for_lot(hold.reason.as_deref()) {
+                *of_lots.entry((store.clone(), item)).or_default() += line.reserved;
             }
         }
         query.after = page.next;

@@ -5,6 +5,7 @@ use holdfast_sdk::model::{
     Command, Fact, FactKind, ItemId, Occurred, Outcome, Refusal, Reply, StoreId, UtcMillis,
 };
 
+use super::lots::with_lots;
 use super::row::{FileRow, RowState};
 use super::run::RunLabel;
 use crate::runs::OPENING_TIME;
@@ -15,7 +16,7 @@ pub fn create(store: &StoreId, item: &ItemId, available: u64) -> BatchCommand {
     without_key(Command::CreateSku { store: store.clone(), item: item.clone(), opening: available })
 }
 
-/// Builds a count of `on_hand`. A negative one is a book entry. It needs no idempotency key: a repeated count with the same time
+/// Builds a count of `on_hand`, with the row's lots. A negative one is a book entry. It needs no idempotency key: a repeated count with the same time
 /// corrects nothing.
 pub fn count(row: &FileRow, on_hand: i64, as_of: UtcMillis) -> BatchCommand {
     let as_of_seq = row.export_point().map(|point| point.seq);
@@ -25,7 +26,7 @@ pub fn count(row: &FileRow, on_hand: i64, as_of: UtcMillis) -> BatchCommand {
     without_key(if on_hand < 0 {
         count.with_tagged(|it| (it.book_entry, it.deficit) = (true, on_hand.unsigned_abs()))
     } else {
-        count
+        with_lots(count, row.lots())
     })
 }
 

@@ -11,6 +11,7 @@ mod commands;
 mod current;
 mod edits;
 mod lists;
+mod lots;
 mod modes;
 mod originals;
 mod read;

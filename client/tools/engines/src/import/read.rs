@@ -15,7 +15,7 @@ use super::catalog::{self, CatalogTable, Conversion};
 use super::modes::as_of;
 use super::rejections::Rejections;
 use super::table::StockTable;
-use super::{ImportOptions, Mode, originals, variants};
+use super::{ImportOptions, Mode, lots, originals, variants};
 use crate::clock;
 use crate::cluster::known_stores::StoreCheck;
 use crate::cluster::{known_items, known_stores, members, time_zone};
@@ -138,6 +138,10 @@ impl ImportFile {
         let known = std::mem::take(reader.known_items());
         // An item for which the file has an entry may stop being a kit, so that is decided with the catalog.
         table.skip_kits(|item| !known.components(item).is_empty() && !entries.contains(item));
+        let dates = (options.file.as_path(), reader.expiry_column().unwrap_or_default());
+        if let Some(warning) = lots::prepare(client, &mut table.rows, (&known, &entries), dates).await? {
+            out.warn(&mut warnings, warning);
+        }
         Ok(Self {
             table,
             entries,

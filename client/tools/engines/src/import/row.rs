@@ -3,9 +3,10 @@
 use holdfast_files::columns::{ExportPoint, Exported, OffSale, StatedSettings, StockRow};
 use holdfast_files::message::{Message, codes};
 use holdfast_sdk::api::Row;
-use holdfast_sdk::model::{ItemId, MAX_TOTAL, RowView, StoreId, UtcMillis};
+use holdfast_sdk::model::{ItemId, Lot, MAX_TOTAL, RowView, StoreId, UtcMillis};
 use serde::Serialize;
 
+use super::lots::LotLine;
 use crate::runs::changes::Settings;
 
 /// The parts of a stock row that an import can set.
@@ -63,8 +64,8 @@ pub struct FileRow {
     pub on_hand: i64,
     /// False in a file of settings, and for an exported quantity that was not edited.
     pub has_quantity: bool,
-    /// Whether its lines name lots, which are added up.
-    pub has_lots: bool,
+    /// Whether its lines name lots, serial numbers or bins, which are added up.
+    pub has_parts: bool,
     /// Boxed because most files have none, and every row is held in memory.
     extras: Option<Box<Extras>>,
 }
@@ -74,16 +75,31 @@ struct Extras {
     settings: StatedSettings,
     exported: Option<Exported>,
     off_sale: Option<OffSale>,
+    /// The lines that have a lot, until [`FileRow::set_lots`] replaces them.
+    lot_lines: Vec<LotLine>,
+    lots: Vec<(Lot, u64)>,
+    unfit_lots: Vec<(Lot, u64)>,
+}
+
+fn lot_line(line: u64, row: &StockRow) -> Option<LotLine> {
+    let (lot, qty) = (row.lot.clone()?, row.on_hand?.unsigned_abs());
+    Some(LotLine { line, lot, qty, off_sale: row.off_sale.unwrap_or_default() })
 }
 
 impl FileRow {
     pub fn new(line: u64, row: StockRow) -> Self {
-        let extras = Extras { settings: row.settings, exported: row.exported, off_sale: row.off_sale };
+        let extras = Extras {
+            settings: row.settings,
+            exported: row.exported,
+            off_sale: row.off_sale,
+            lot_lines: Vec::from_iter(lot_line(line, &row)),
+            ..Extras::default()
+        };
         Self {
             line,
             on_hand: row.on_hand.unwrap_or(0),
             has_quantity: row.on_hand.is_some(),
-            has_lots: row.lot.is_some(),
+            has_parts: row.part.is_some(),
             extras: (extras != Extras::default()).then(|| Box::new(extras)),
             ..Self::implied_zero(row.store, row.item)
         }
@@ -91,7 +107,7 @@ impl FileRow {
 
     /// A quantity of 0 for a row that no line names.
     pub fn implied_zero(store: StoreId, item: ItemId) -> Self {
-        Self { store, item, line: 0, on_hand: 0, has_quantity: true, has_lots: false, extras: None }
+        Self { store, item, line: 0, on_hand: 0, has_quantity: true, has_parts: false, extras: None }
     }
 
     /// Returns the state that the file states, taking what it does not state from `base`.
@@ -115,6 +131,34 @@ impl FileRow {
         self.extras.as_ref()?.off_sale
     }
 
+    pub fn lot_lines(&self) -> &[LotLine] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.lot_lines)
+    }
+
+    /// The lots that the row's count states.
+    pub fn lots(&self) -> &[(Lot, u64)] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.lots)
+    }
+
+    /// The unfit units of [`Self::off_sale`] that are of known lots.
+    pub fn unfit_lots(&self) -> &[(Lot, u64)] {
+        self.extras.as_ref().map_or(&[], |extras| &extras.unfit_lots)
+    }
+
+    /// Sets the lots, and the units that the import itself is to keep off sale.
+    pub fn set_lots(
+        &mut self,
+        lots: Vec<(Lot, u64)>,
+        off_sale: Option<OffSale>,
+        unfit_lots: Vec<(Lot, u64)>,
+    ) {
+        let extras = self.extras.get_or_insert_default();
+        extras.lot_lines = Vec::new();
+        extras.lots = lots;
+        extras.unfit_lots = unfit_lots;
+        extras.off_sale = off_sale;
+    }
+
     pub fn exported(&self) -> Option<Exported> {
         self.extras.as_ref()?.exported
     }
@@ -130,7 +174,7 @@ impl FileRow {
     }
 
     /// Adds another line for the same store and item.
-    pub fn add(&mut self, other: &StockRow) -> Result<(), Message> {
+    pub fn add(&mut self, line: u64, other: &StockRow) -> Result<(), Message> {
         let settings = either(self.settings(), other.settings);
         if settings != either(other.settings, self.settings()) {
             return Err(codes::conflicting_settings(self.line));
@@ -141,6 +185,9 @@ impl FileRow {
             return Err(codes::sum_beyond_limit(self.line, MAX_TOTAL));
         }
         self.on_hand = sum;
+        if let Some(lot) = lot_line(line, other) {
+            self.extras.get_or_insert_default().lot_lines.push(lot);
+        }
         if other.off_sale.is_some() {
             self.extras.get_or_insert_default().off_sale = Some(OffSale {
                 promised: first.promised + second.promised,

@@ -64,6 +64,9 @@ pub async fn choose(
         if let Some(units) = row.off_sale().filter(|units| units.total() > 0) {
             content.update(format!("{:?}", [units.promised, units.unfit, units.other]));
         }
+        for (lot, qty) in row.lots() {
+            content.update(format!("{lot}={qty}\n"));
+        }
         if !row.has_quantity || row.settings() != StatedSettings::default() {
             let StatedSettings { safety_stock, backorder_limit, low_stock_at, retired } = row.settings();
             content.update(format!(

@@ -19,7 +19,7 @@ use super::modes::{create_mode, set_mode, settings_only, vacant};
 use super::read::ImportFile;
 use super::report::{Refused, Report, Tally};
 use super::run::{self, Counts, RunLabel};
-use super::{ImportOptions, edits};
+use super::{ImportOptions, Mode, edits};
 use crate::cluster::snapshot_retry;
 use crate::output::Output;
 use crate::output::confirm::{Loss, can_ask};
@@ -150,6 +150,12 @@ impl Import<'_> {
         warnings.extend(
             conversions.first().map(|it| codes::units_converted(conversions.len(), &it.item, it.unit.name())),
         );
+        let is_left = |at: &usize| {
+            current.get(*at).is_some_and(|it| !it.may_be_vacant) && !table.rows[*at].lots().is_empty()
+        };
+        let left =
+            Vec::from_iter((0..table.rows.len()).filter(|_| options.mode == Mode::Create).filter(is_left));
+        warnings.extend(left.first().map(|at| codes::lots_not_recorded(left.len(), &table.rows[*at].item)));
         if let Some(time) = *exported_at {
             warnings.extend(edits::warnings(client, &table.rows, &current, time).await?);
         }

@@ -69,7 +69,7 @@ impl StockTable {
                 && let Some(RefusedStore { reason, look_alike }) = stores.refusal(&row.store)
             {
                 // The line is about the store that it misspells, whose row is then neither absent nor complete.
-                if let Some(meant) = look_alike.as_ref().filter(|_| row.lot.is_some()) {
+                if let Some(meant) = look_alike.as_ref().filter(|_| row.part.is_some()) {
                     table.incomplete.entry(row.item.clone()).or_default().insert(Some(meant.clone()));
                 }
                 let store = look_alike.as_ref().unwrap_or(&row.store);
@@ -257,7 +257,7 @@ impl StockTable {
         match items.or_default().entry(row.item.clone()) {
             Entry::Vacant(position) => {
                 position.insert(self.rows.len());
-                self.lots.extend(row.lot.map(|lot| (self.rows.len(), lot)));
+                self.lots.extend(row.part.map(|lot| (self.rows.len(), lot)));
                 self.aliases
                     .extend(row.alias.clone().map(|alias| ((store.clone(), row.item.clone()), alias)));
                 self.rows.push(FileRow::new(line, StockRow { store, ..row }));
@@ -280,11 +280,11 @@ impl StockTable {
                 let earlier = &mut self.rows[*position.get()];
                 // A line without a lot may be the subtotal of those with one.
                 let is_other_lot =
-                    earlier.has_lots && row.lot.is_some_and(|lot| self.lots.insert((*position.get(), lot)));
+                    earlier.has_parts && row.part.is_some_and(|lot| self.lots.insert((*position.get(), lot)));
                 if !(sum_duplicates || is_other_lot) || earlier.exported().or(row.exported).is_some() {
                     return Err(codes::duplicate_row(earlier.line));
                 }
-                earlier.add(&row)?;
+                earlier.add(line, &row)?;
                 self.summed += 1;
             }
         }
@@ -308,6 +308,7 @@ mod tests {
             on_hand: Some(on_hand),
             off_sale: None,
             settings,
+            part: None,
             lot: None,
             exported: None,
         }

@@ -9,7 +9,7 @@ use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
 use holdfast_files::money;
 use holdfast_sdk::api::{
-    Hold, HoldLine, MergePreviewStore, OffSale, OrderEvent, Record, ReportedTotals, Row, Transfer,
+    Hold, HoldLine, LotUnits, MergePreviewStore, OffSale, OrderEvent, Record, ReportedTotals, Row, Transfer,
 };
 use holdfast_sdk::model::{ItemId, SignalBasis, TradingState};
 use serde_json::{Value, json};
@@ -233,6 +233,19 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 
+/// Formats units by lot in the notation of `holdfast lot check`.
+fn lots(lots: &[LotUnits]) -> String {
+    let one = |it: &LotUnits| {
+        format!(
+            "{}{}={}",
+            or_blank(it.lot.as_ref()),
+            it.expires_on.map_or_default(|date| format!("@{date}")),
+            it.qty
+        )
+    };
+    Vec::from_iter(lots.iter().map(one)).join(" ")
+}
+
 /// Formats ledger records.
 pub fn records(records: &[Record]) -> Table {
     let always = [
@@ -283,6 +296,7 @@ pub fn records(records: &[Record]) -> Table {
                 or_blank(movement.book_entry.then_some("yes")),
                 or_blank(movement.run_id.as_ref()),
                 or_blank(movement.staff.as_ref()),
+                lots(&movement.lots),
             ]
         }
         Record::Order(event) => {
@@ -312,6 +326,7 @@ pub fn records(records: &[Record]) -> Table {
         "book entry",
         "run",
         "staff",
+        "lots",
     ];
     sparse_table(&always, &optional, records.iter().map(line).collect())
 }

@@ -1,6 +1,6 @@
 //! The blocks with which an import keeps units off sale.
 
-use holdfast_sdk::model::{Command, HoldId, Line, Quantity, Reason};
+use holdfast_sdk::model::{Command, HoldId, Line, LotCause, Quantity, Reason};
 use sha2::{Digest, Sha256};
 
 use crate::output::row_name::RowId;
@@ -11,6 +11,11 @@ pub const REASONS: [&str; 2] = ["reserved in an imported file", "unsellable in a
 /// Returns the position of a reason among the [`REASONS`].
 pub fn kind(reason: Option<&str>) -> Option<usize> {
     REASONS.iter().position(|known| Some(*known) == reason)
+}
+
+/// Returns whether a reason is one with which the cluster blocks an expired or a recalled lot.
+pub fn is_for_lot(reason: Option<&str>) -> bool {
+    [LotCause::Expired, LotCause::Recalled].iter().any(|cause| Some(cause.reason()) == reason)
 }
 
 /// Builds the command that blocks `units`, unless there are none. It is safe to repeat.

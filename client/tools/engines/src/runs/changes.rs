@@ -81,6 +81,7 @@ pub fn entry_of(item: api::CatalogItem) -> CatalogItem {
     (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
     (entry.tagged.category, entry.tagged.supplier) = (item.category, item.supplier);
     entry.tagged.attributes = item.attributes;
+    entry.tagged.min_shelf_life_days = item.min_shelf_life_days;
     entry.tagged.stop_sale = item.stop_sale.map(|stated| {
         let mut stop = StopSale::default();
         stop.reason = Reason::new(stated.reason).ok();
@@ -120,6 +121,8 @@ pub fn put(
     let old = before.map_or_default(|before| before.tagged.clone());
     let new = std::mem::take(&mut entry.tagged);
     let mut details = ItemDetails::default();
+    details.min_shelf_life_days =
+        Some(new.min_shelf_life_days).filter(|days| *days != old.min_shelf_life_days);
     details.category = (new.category != old.category).then_some(new.category);
     details.supplier = (new.supplier != old.supplier).then_some(new.supplier);
     details.attributes = (new.attributes != old.attributes).then_some(new.attributes);

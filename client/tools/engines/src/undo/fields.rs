@@ -102,6 +102,7 @@ impl Fields for CatalogItem {
         "attributes",
         "cost",
         "stopSale",
+        "minShelfLifeDays",
     ];
 
     fn take_back(&mut self, before: &Self, after: &Self) {
@@ -113,6 +114,7 @@ impl Fields for CatalogItem {
         take_back(&mut tagged.category, &old.category, &new.category);
         take_back(&mut tagged.supplier, &old.supplier, &new.supplier);
         take_back(&mut tagged.attributes, &old.attributes, &new.attributes);
+        take_back(&mut tagged.min_shelf_life_days, &old.min_shelf_life_days, &new.min_shelf_life_days);
         take_back_costs(tagged, old, new);
         take_back(&mut tagged.stop_sale, &old.stop_sale, &new.stop_sale);
         if self.codes == after.codes {

@@ -27,6 +27,8 @@ pub enum Step {
     Release { hold: HoldId, kind: usize },
     /// Blocks the units that the run has released.
     Block { hold: HoldId, units: u64, kind: usize },
+    /// Releases a block that the cluster has created for a lot. The cluster would do that too, but only after the row's removal.
+    ReleaseLot(HoldId),
     /// Removes the empty row.
     Remove,
 }
@@ -89,6 +91,7 @@ impl RowUndo {
     /// Leaves the row in place if the plan removes it. Such a row has had no other stock.
     pub fn keep_row(&mut self) {
         if self.steps.pop_if(|step| *step == Step::Remove).is_some() {
+            self.steps.retain(|step| !matches!(step, Step::ReleaseLot(_)));
             self.after = Some(0);
             if self.steps.is_empty() {
                 self.outcome = RowOutcome::AlreadyUndone;
@@ -105,11 +108,18 @@ impl RowUndo {
             history.iter().filter(stands).partition(|it| run_of(it) == Some(run));
         let creation = own.last().filter(|movement| movement.kind == "CREATED");
         let is_undo = |movement: &Movement| run_of(movement).is_some_and(|id| id == undo_id(run));
+        let lot_blocks =
+            others.iter().filter(|it| it.kind == "BLOCKED" && blocks::is_for_lot(it.reason.as_deref()));
+        let lot_blocks = Vec::from_iter(lot_blocks.filter_map(|it| it.hold_id.as_ref()));
+        let is_of_lot_block = |it: &Movement| {
+            it.goods_moved() == 0 && it.hold_id.as_ref().is_some_and(|hold| lot_blocks.contains(&hold))
+        };
         // The counts of other runs that have been undone too are no reason to keep a row.
         let is_used = agreed_at.is_some()
             || others.iter().any(|it| {
                 !(it.kind == "RETIRED"
                     || is_announcement(it)
+                    || is_of_lot_block(it)
                     || is_undo(it)
                     || (it.kind == "REVERSED" && run_of(it).is_some()))
             });
@@ -150,7 +160,10 @@ impl RowUndo {
             steps.extend(own.iter().rev().filter_map(|movement| block_step(movement, &others)));
         }
         let is_removed = creation.is_some() && !is_used;
-        steps.extend(is_removed.then_some(Step::Remove));
+        if is_removed {
+            steps.extend(lot_blocks.iter().filter_map(|hold| hold.parse().ok()).map(Step::ReleaseLot));
+            steps.push(Step::Remove);
+        }
         let outcome = match (is_counted_since, steps.is_empty()) {
             (true, _) => RowOutcome::CountedSince,
             (false, true) => RowOutcome::AlreadyUndone,
@@ -192,11 +205,12 @@ fn block_step(movement: &Movement, others: &[&Movement]) -> Option<Step> {
     (ended.map(|it| it.qty.abs()).sum::<i64>() < movement.qty.abs()).then_some(step)
 }
 
-/// Whether a movement only tells of a stop-sale or of its store's state, which is no use of its row.
+/// Whether a movement only tells of a stop-sale, of its store's state or of lots, which is no use of its row.
 fn is_announcement(movement: &Movement) -> bool {
     use ReasonCode::{SaleResumed, SaleStopped, StoreClosed, StoreOpened, StorePaused};
     let codes = [SaleStopped, SaleResumed, StoreOpened, StorePaused, StoreClosed].map(ReasonCode::name);
-    movement.kind == "POLICY" && movement.reason_code.as_deref().is_some_and(|code| codes.contains(&code))
+    movement.kind == "POLICY"
+        && movement.reason_code.as_deref().is_some_and(|code| code == "LOTS" || codes.contains(&code))
 }
 
 /// Whether `count` has taken the place of a movement of the run.

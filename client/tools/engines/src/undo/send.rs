@@ -150,6 +150,13 @@ impl<'a> Sender<'a> {
                 count.into_command()
             }
             Step::Release { hold, kind } => blocks::release(hold, kind),
+            Step::ReleaseLot(hold) => Command::Unblock {
+                hold,
+                lines: None,
+                write_off: false,
+                reason: Some(self.reason.clone()),
+                reference: None,
+            },
             Step::Block { hold, units, kind } => {
                 blocks::block(hold, &(store.clone(), item.clone()), units, kind)
                     .expect("a released block had units")

@@ -52,6 +52,7 @@ pub enum Field {
     CostPer,
     Currency,
     StopSale,
+    MinShelfLife,
     State,
     PausedFrom,
     PausedUntil,
@@ -59,6 +60,8 @@ pub enum Field {
     To,
     Reference,
     ExpectedAt,
+    Lot,
+    ExpiresOn,
     /// A column that `--location` names.
     Location,
     /// A column that `--ignore-column` names.
@@ -67,7 +70,7 @@ pub enum Field {
 
 impl Field {
     /// The fields of an item's catalog entry.
-    pub const CATALOG: [Self; 16] = [
+    pub const CATALOG: [Self; 17] = [
         Self::Unit,
         Self::Tracked,
         Self::Name,
@@ -84,6 +87,7 @@ impl Field {
         Self::CostPer,
         Self::Currency,
         Self::StopSale,
+        Self::MinShelfLife,
     ];
 
     /// Returns the name of the field in `--column` and in reports.
@@ -119,6 +123,9 @@ impl Field {
             Self::CostPer => "costPer",
             Self::Currency => "currency",
             Self::StopSale => "stopSale",
+            Self::MinShelfLife => "minShelfLifeDays",
+            Self::Lot => "lot",
+            Self::ExpiresOn => "expiresOn",
             Self::State => "tradingState",
             Self::PausedFrom => "pausedFrom",
             Self::PausedUntil => "pausedUntil",
@@ -181,6 +188,9 @@ impl FromStr for ColumnChoice {
             "costper" => Field::CostPer,
             "currency" => Field::Currency,
             "stopsale" => Field::StopSale,
+            "minshelflifedays" => Field::MinShelfLife,
+            "lot" | "batch" => Field::Lot,
+            "expireson" | "expiry" => Field::ExpiresOn,
             "tradingstate" | "state" => Field::State,
             "pausedfrom" => Field::PausedFrom,
             "pauseduntil" => Field::PausedUntil,
@@ -190,7 +200,7 @@ impl FromStr for ColumnChoice {
             "expectedat" => Field::ExpectedAt,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency, stopSale, basket, date, time, place, tradingState, pausedFrom, pausedUntil, from, to, reference or expectedAt"
+                    "{field:?} is not a field; use store, item, quantity, reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency, stopSale, minShelfLifeDays, lot, expiresOn, basket, date, time, place, tradingState, pausedFrom, pausedUntil, from, to, reference or expectedAt"
                 ));
             }
         };

@@ -18,6 +18,7 @@ use super::header::Field;
 struct KnownItem {
     unit: Option<Unit>,
     is_untracked: bool,
+    min_shelf_life_days: u32,
     /// The currency of its cost, if it has one.
     currency: Option<Currency>,
     /// The units in a case, if all the barcodes of packages agree on it.
@@ -71,6 +72,7 @@ impl KnownItems {
             untidy: untidy.collect(),
             unit: entry.unit,
             is_untracked: !entry.tracked,
+            min_shelf_life_days: entry.min_shelf_life_days,
             currency,
             case_size,
             merged_into: entry.merged_into,
@@ -190,6 +192,11 @@ impl KnownItems {
     /// Returns whether the catalog says that an item has no stock.
     pub fn is_untracked(&self, item: &ItemId) -> bool {
         self.items.get(self.target(item)).is_some_and(|known| known.is_untracked)
+    }
+
+    /// Returns how many days before their date the lots of an item go off sale.
+    pub fn min_shelf_life_days(&self, item: &ItemId) -> u32 {
+        self.items.get(self.target(item)).map_or(0, |known| known.min_shelf_life_days)
     }
 
     /// Returns the components of a kit, and nothing for any other item.

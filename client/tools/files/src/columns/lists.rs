@@ -31,7 +31,7 @@ pub struct ListArgs {
     pub time_zone: Option<TimeZone>,
     /// Order of a date such as 03/02/2027 [default: the one that the file's other dates prove]
     #[arg(long, value_enum, value_name = "ORDER")]
-    date_order: Option<DateOrder>,
+    pub(super) date_order: Option<DateOrder>,
     /// Take IDs exactly as written, and write the reject file without protection against spreadsheet formulas
     #[arg(long)]
     pub raw: bool,
@@ -43,7 +43,7 @@ pub struct ListArgs {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum DateOrder {
+pub(super) enum DateOrder {
     DayFirst,
     MonthFirst,
 }

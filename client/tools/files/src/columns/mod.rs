@@ -11,6 +11,7 @@ mod header;
 mod ids;
 mod known;
 mod lists;
+mod lot_columns;
 pub mod meaning;
 mod number;
 mod sales;
@@ -26,7 +27,7 @@ mod warnings;
 mod words;
 
 use clap::Args;
-use holdfast_model::{Currency, ItemId, StoreId};
+use holdfast_model::{Currency, ItemId, Lot, StoreId};
 
 pub use self::baseline::{
     BASELINE, Baseline, BaselineSummary, Baselines, ExportPoint, NOT_EDITED, Originals, entry_baseline,
@@ -36,6 +37,7 @@ pub use self::catalog::{CatalogLine, Emptied, StatedDetails};
 pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use self::header::ColumnChoice;
 pub use self::header::{Field, key};
+pub(crate) use self::ids::is_placeholder;
 pub use self::ids::{is_total_label, similarity_key, variant_id};
 pub use self::known::KnownItems;
 pub use self::lists::{List, ListArgs, ListLine};
@@ -58,8 +60,8 @@ use crate::message::Message;
 #[derive(Debug, Clone, Args)]
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
-    /// quantity; also reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode,
-    /// caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency and stopSale for import, and basket for
+    /// quantity; also lot, expiresOn, reserved, blocked, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode,
+    /// caseQty, component, componentQty, category, supplier, attributes, cost, costPer, currency, stopSale and minShelfLifeDays for import, and basket for
     /// replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
@@ -110,9 +112,9 @@ pub struct ImportArgs {
     /// Leave out a line that repeats an earlier one, instead of rejecting its row. The two may differ in the catalog's columns
     #[arg(long)]
     pub drop_duplicates: bool,
-    /// Block the units of lots that are past their expiry date. Without it, a file that has such lots is refused
-    #[arg(long)]
-    block_expired: bool,
+    /// Order of an expiry date such as 03/02/2027 [default: the one that the file's other dates prove]
+    #[arg(long, value_enum, value_name = "ORDER")]
+    date_order: Option<lists::DateOrder>,
     /// Read a dash in place of a quantity as 0, and not as stock that is not tracked
     #[arg(long)]
     dash_is_zero: bool,
@@ -137,7 +139,9 @@ pub struct StockRow {
     /// The row's policy and retired flag.
     pub settings: StatedSettings,
     /// Identifies the lot, serial number or bin that the line is about, if it names any.
-    pub lot: Option<u64>,
+    pub part: Option<u64>,
+    /// The lot of the line's units, if it has units, and a lot's code or date.
+    pub lot: Option<Lot>,
     /// Set if the line is from an export of this cluster. The values above are then those that were edited.
     pub exported: Option<Exported>,
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use clap::{Args, ValueEnum};
 use holdfast_model::{
-    Code, Cost, Currency, ItemId, MAX_UNIT_DECIMALS, Quantity, Reference, StoreId, TransferId, Unit,
+    Code, Cost, Currency, ItemId, Lot, MAX_UNIT_DECIMALS, Quantity, Reference, StoreId, TransferId, Unit,
     UtcMillis,
 };
 
@@ -14,6 +14,7 @@ use super::catalog::tidy_name;
 use super::cost::{CostColumns, per_column, split_currency};
 use super::header::{Choices, Field, Header, Names, key};
 use super::lists::{List, ListArgs, Parsed, check_unaltered, filled, read_all};
+use super::lot_columns::LotColumns;
 use super::meaning::{FileKind, Role};
 use super::number::{DecimalMark, scaled};
 use super::sales::sale_times::{TimeColumns, proven_order};
@@ -170,7 +171,9 @@ pub struct TransferLine {
     /// The document that the line belongs to.
     pub reference: Option<Reference>,
     /// Identifies the lot or serial number that the line is about, if it names any.
-    pub lot: Option<u64>,
+    pub part: Option<u64>,
+    /// The units by lot, as far as they have a code or a date.
+    pub lots: Vec<(Lot, u64)>,
     /// When the goods are expected.
     pub expected_at: Option<UtcMillis>,
     /// The invoice cost of a delivery.
@@ -186,6 +189,7 @@ struct Columns {
     reference: Option<usize>,
     expected_at: Option<usize>,
     cost: Option<CostColumns>,
+    lots: LotColumns,
     /// The order of day and month that the dates in `expected_at` prove.
     is_day_first: Option<bool>,
     /// The unread columns that must equal the quantity, and those that must be 0.
@@ -231,13 +235,13 @@ pub fn read_transfers(
         &mut source,
         Some(FileKind::Transfers),
         |source| match_columns(source, args),
-        |source, columns, lot| {
+        |source, columns, part| {
             if args.drop_duplicates && !digests.borrow_mut().insert(source.digest(|_| false)) {
                 return Ok(Parsed::Skipped(REPEATED_LINE));
             }
             let named = [columns.from, columns.to].map(|column| key(column.map_or("", |at| source.text(at))));
             stores.borrow_mut().insert(source.record.line(), named);
-            parse(source, columns, args, lot)
+            parse(source, columns, args, part)
         },
     );
     *items = source.items;
@@ -250,7 +254,7 @@ pub fn read_transfers(
     let incomplete: HashSet<(String, [String; 2])> =
         rejected.map(|line| (line.item.clone(), stores_of(line.line))).collect();
     list.lines.retain(|line| {
-        let is_held_back = line.stated.as_ref().is_ok_and(|it| it.lot.is_some() || args.sum_duplicates) && {
+        let is_held_back = line.stated.as_ref().is_ok_and(|it| it.part.is_some() || args.sum_duplicates) && {
             let [from, to] = stores_of(line.line);
             let named = [[&*from, &*to], [&*from, ""], ["", &*to], ["", ""]];
             named.iter().any(|it| incomplete.contains(&(line.item.clone(), it.map(str::to_owned))))
@@ -269,7 +273,9 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let fields = [From, To, Item, Quantity, Unit, Supplier, Reference, ExpectedAt];
     let has_costs = kind == TransferKind::Deliveries;
     let cost_fields = CostColumns::fields(None).map(|(field, _)| field);
-    let known = [&fields[..], if has_costs { &cost_fields } else { &[] }].concat();
+    // A request has no lot yet.
+    let lot_fields = if kind == TransferKind::Requests { &[][..] } else { &LotColumns::FIELDS };
+    let known = [&fields[..], lot_fields, if has_costs { &cost_fields } else { &[] }].concat();
     header.check_choices(&known).map_err(|choice| vec![choice])?;
     let export = || {
         let with = |id: &str, in_transit: &str| {
@@ -309,7 +315,10 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
         choices.add(units::unread_cases(header, column));
     }
     let unit = choices.take(units::column(header, quantity)).flatten();
+    let lots = (!lot_fields.is_empty()).then(|| LotColumns::find(header, args.list.date_order));
+    let mut lots = lots.and_then(|found| choices.take(found)).unwrap_or_default();
     let (item, quantity) = choices.finish(item.zip(quantity))?;
+    lots.skip_serials(source, &[quantity]);
     let dates = TimeColumns { date: expected_at, time: None };
     let is_day_first = expected_at.and_then(|_| proven_order(source, dates).ok()?);
     let reference = reference.filter(|column| *column != item);
@@ -327,6 +336,7 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
         reference,
         expected_at,
         cost,
+        lots,
         is_day_first,
         export: export(),
     };
@@ -343,6 +353,7 @@ fn match_columns(source: &mut Source, args: &TransferArgs) -> Result<Columns, Ve
     let status = found.export.map(|export| (Field::State, Some(export.status)));
     let columns = used
         .chain(CostColumns::fields(cost))
+        .chain(found.lots.fields().map(|(field, column)| (field, Some(column))))
         .chain(status)
         .filter_map(|(field, column)| Some((field, column?, None)))
         .collect();
@@ -358,7 +369,7 @@ fn parse(
     source: &mut Source,
     columns: &Columns,
     args: &TransferArgs,
-    lot: Option<u64>,
+    part: Option<u64>,
 ) -> Result<Parsed<TransferLine>, Message> {
     let Some(quantity) = quantity_column(source, columns, args.kind) else {
         return Ok(Parsed::Skipped("another kind of transfer"));
@@ -395,7 +406,8 @@ fn parse(
             .map(|column| source.text(column).parse::<TransferId>())
             .transpose()
             .map_err(|error| codes::invalid_id(error.to_string()))?,
-        lot,
+        part,
+        lots: Vec::from_iter(columns.lots.read(source)?.map(|lot| (lot, units))),
         from: store(source, columns.from, args.from.as_ref(), Field::From, args.kind.has_source())?,
         to: store(source, columns.to, args.to.as_ref(), Field::To, args.kind.has_destination())?,
         item,

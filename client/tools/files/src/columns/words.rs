@@ -109,6 +109,10 @@ pub const SELLING_PRICE: &str = "price unitprice salesprice saleprice sellingpri
     precioventa pvp preco precounitario precovenda";
 pub const CURRENCY: &str = "currency currencycode costcurrency moneda divisa moeda";
 pub const STOP_SALE: &str = "stopsale stopsalereason ventadetenida ventasuspendida vendasuspensa";
+/// The days that must be left of a lot on sale. A plain `Shelf life` is the whole life, and does not belong here.
+pub const MIN_SHELF_LIFE: &str = "minshelflifedays minshelflife minimumshelflifedays minimumshelflife \
+    minimumremainingshelflife minremainingshelflife vidautilminima vidautilminimadias diasvidautilminima \
+    validademinima validademinimadias";
 
 // Quantities
 
@@ -128,7 +132,7 @@ pub const AVAILABLE_ES_PT: &str = "disponible disponibles cantidaddisponible sto
     existenciasdisponibles inventariodisponible estoquedisponivel saldodisponivel stockdisponivel";
 /// What the books say.
 pub const STOCK: &str = "stock stockquantity stockqty stocklevel quantityinstock qtyinstock unitsinstock currentstock \
-    currentquantity inventory inventoryquantity inventoryqty variantinventoryqty bestand lagerbestand";
+    currentquantity inventory inventoryquantity inventoryqty variantinventoryqty likelyqty bestand lagerbestand";
 pub const STOCK_ES_PT: &str = "existencia existencias exist existenciaactual existenciasactuales existenciatotal \
     inventario inventarioactual invactual inv existactual existenciastotales stocktotal stockalmacen stocktienda \
     stockactual stockfisico stockreal cantidadactual cantactual cantstock cantidadstock cantidadinventario \

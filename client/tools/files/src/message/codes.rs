@@ -65,7 +65,7 @@ messages! {
     unused_variants(column, item, values, flag, other) = "the column {column} tells apart goods that have one ID, such as {values} of {item}. Make an item of each with {flag}, or identify them by another column, such as a barcode, with --column item=HEADER. If they are one item, pass {other}";
     unused_dates(column, item, values, flag, other) = "the column {column} states {item} for several dates, such as {values}. Select one with {flag}. If the lines are to be added up, pass {other}";
     earlier_date(column, date, flag, other) = "the column {column} dates the quantities {date}, so taking them as of now would undo the trade since. Pass their time as {flag}. If the date means something else, pass {other}";
-    expired_lot(line, item, date, column, flag, other) = "line {line} is the first with an expired lot: {item}, dated {date} in {column}. To keep such lots on hand and off sale, pass {flag}. If the column means something else, pass {other}";
+    expired_lot(line, item, date, column, flag, other) = "line {line} is the first with an expired lot: {item}, dated {date} in {column}. The cluster keeps such lots off sale only from model version 11 on, so finish its upgrade, which {flag} shows. If the column means something else, pass {other}";
     unread_new_count(line, column, read, other) = "line {line}: the column {column} has a count that differs from the quantity. Load a count of the shelves with holdfast stocktake tally, or import that column with {read}. To import the quantity all the same, pass {other}";
     units_without_store(column, other) = "the column {column} has units that are not for sale, but does not say in which store. Add the store to its name, or export a line for each store. To put those units on sale, pass {other}";
     possible_subtotal(line) = "line {line} may be the total of the lines next to it. If so, delete it and all like it from the file. If it is stock, pass --raw";
@@ -97,6 +97,7 @@ messages! {
     not_a_flag(column, value) = "{column} must be true or false, got {value}";
     not_a_time(column, value) = "{column} {value} is not a time such as 2026-11-24, 2026-11-24 09:00 or 2026-11-24T09:00:00+01:00";
     ambiguous_date(column, value) = "the file does not show whether {value} in {column} has the day or the month first; pass --date-order";
+    not_an_expiry_date(column, value) = "{column} {value} is not an expiry date such as 31/01/2027, 2027-01-31 or 01/2027; if the column means something else, pass --column expiresOn=";
     not_a_state(column, value) = "{column} {value} is not OPEN, PAUSED or CLOSED; if the column means something else, pass --column tradingState=";
     unit_missing(item, unit) = "the line is in {unit}, but {item} has no unit and is counted in whole numbers. Preview the conversion of its stock to {unit} with --adopt-units --dry-run. If it is sold only in pieces, pass --column unit=";
     unit_not_adopted(item, detail) = "{item} cannot get the unit of its line, because {detail}. If it is sold only in pieces, pass --column unit=";
@@ -200,5 +201,8 @@ messages! {
     catalog_not_imported(what, detail) = "{what} were not imported: {detail}";
     new_delivery_items(count, items) = "items that neither the catalog nor their store has get a row with no stock: {items}";
     old_sales(time) = "the file ends at {time}, so the plan takes its last sales for the most recent ones; choose another date with --as-of";
+    too_many_lots(line, item, limit) = "line {line}: {item} has more than {limit} lots, so those that expire last were recorded without their codes, and if need be with an earlier date, as for all items like it";
+    lots_not_recorded(count, item) = "rows that exist already, so that their lots were not recorded: {count}, such as {item}. To record them, pass --mode set";
+    lots_need_upgrade() = "the lots were not recorded, because the cluster is below model version 11; import the file again after its upgrade";
     too_many_to_undo(count, limit) = "this import changes {count} settings and catalog entries, and an undo can restore at most {limit}";
 }

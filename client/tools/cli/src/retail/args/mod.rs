@@ -3,6 +3,7 @@
 pub mod checkout;
 pub mod cost;
 pub mod line_args;
+pub mod lot;
 pub mod occurred;
 pub mod paging;
 pub mod reporting;

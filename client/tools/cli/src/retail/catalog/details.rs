@@ -9,7 +9,7 @@ use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::table;
 use holdfast_files::money;
 use holdfast_sdk::api::{CatalogEntry, CatalogItem, time};
-use holdfast_sdk::model::{ItemId, Metadata, Reference, UtcMillis};
+use holdfast_sdk::model::{ItemId, MAX_SHELF_LIFE_DAYS, Metadata, Reference, UtcMillis};
 use holdfast_sdk::{CatalogQuery, Client};
 
 use crate::retail::args::cost::CostArgs;
@@ -47,6 +47,9 @@ pub struct DetailArgs {
     /// Remove the cost from now on
     #[arg(long, conflicts_with_all = ["cost", "cost_from"])]
     no_cost: bool,
+    /// Take the item's lots off sale this many days before their date. 0 removes it
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(..=i64::from(MAX_SHELF_LIFE_DAYS)))]
+    min_shelf_life_days: Option<u32>,
 }
 
 /// The conditions of `holdfast catalog list` and `find` on those details.
@@ -102,6 +105,7 @@ impl DetailArgs {
         if let Some(from) = self.cost_from {
             entry.cost_from = Some(from.past_start(client, "--cost-from").await?.into());
         }
+        entry.min_shelf_life_days = self.min_shelf_life_days;
         entry.replace_later_costs = self.replace_later_costs;
         Ok(())
     }

@@ -3,7 +3,7 @@
 mod details;
 mod launch;
 mod merge;
-mod recall;
+pub mod recall;
 
 use std::slice;
 
@@ -19,7 +19,7 @@ use holdfast_files::money;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{
     AttributeChanges, CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, CatalogPatch,
-    Category, Component, ItemCode,
+    Category, Component, ItemCode, LabelLot,
 };
 use holdfast_sdk::model::{Code, ItemId, ItemName, Metadata, Quantity, ScaleLabel, Unit, to_decimal};
 use holdfast_sdk::{CatalogQuery, Client, Error};
@@ -210,6 +210,9 @@ struct ScannedItem {
     entry: CatalogItem,
     /// Null for the label of a weighed item that states no weight.
     code_qty: Option<Quantity>,
+    /// What a GS1 label says about its lot.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    label: Option<LabelLot>,
 }
 
 /// Parses `CODE=QTY`. The quantity follows the last equals sign.
@@ -335,6 +338,7 @@ impl PutArgs {
         patch.attributes =
             Some(attributes.map(|set| AttributeChanges { set, removed: self.remove_attribute }));
         (patch.cost, patch.cost_from) = (entry.cost, cost_from);
+        patch.min_shelf_life_days = entry.min_shelf_life_days;
         patch.replace_later_costs = entry.replace_later_costs;
         (patch.correction, patch.if_version) = (entry.correction, entry.if_version);
         Ok((client.patch_catalog_item(self.item, patch).await?, cost_from))
@@ -369,17 +373,24 @@ impl FindArgs {
         // A word that is only an id, such as MUG, still searches the names.
         if let Some(code) = &code
             && self.list.filter.is_empty()
-            && let CatalogPage { mut items, code_qty, .. } = client.scan(code).await?
+            && let CatalogPage { mut items, code_qty, label, .. } = client.scan(code).await?
             && let Some(entry) = items.pop()
             && (self.words.is_empty()
                 || entry.item_id.as_str() != code.as_str()
                 || entry.codes.iter().any(|it| it.code == *code))
             && !(self.list.kits && entry.components.is_empty())
         {
-            out.print(&[ScannedItem { entry, code_qty }], |[found]| table(slice::from_ref(&found.entry)))?;
+            out.print(&[ScannedItem { entry, code_qty, label: label.clone() }], |[found]| {
+                table(slice::from_ref(&found.entry))
+            })?;
             let units =
                 code_qty.map_or_else(|| "the label states no weight".to_owned(), |qty| qty.get().to_string());
-            return out.line(&format!("units per scan: {units}"));
+            out.line(&format!("units per scan: {units}"))?;
+            let Some(LabelLot { lot, expires_on, status, .. }) = label else { return Ok(()) };
+            let cells =
+                vec![or_blank(lot), or_blank(expires_on), status.unwrap_or_else(|| "may be sold".to_owned())];
+            return out
+                .line(&format!("\n{}", sparse_table(&["lot", "expires on", "status"], &[], vec![cells])));
         }
         match self.words.join(" ").parse::<ItemName>() {
             Ok(words) if !self.words.is_empty() => self.list.run(client, out, Some(words)).await,
@@ -431,6 +442,7 @@ fn table(entries: &[CatalogItem]) -> Table {
             or_blank(entry.exact().map(money::format_cost)),
             or_blank(entry.stop_sale.as_ref().map(|stop| format!("{} (since {})", stop.reason, stop.since))),
             or_blank(entry.launch.as_ref().map(launch::summary)),
+            or_blank(Some(entry.min_shelf_life_days).filter(|days| *days > 0)),
         ]
     };
     sparse_table(
@@ -447,6 +459,7 @@ fn table(entries: &[CatalogItem]) -> Table {
             "cost",
             "sale stopped",
             "launch",
+            "min shelf life days",
         ],
         entries.iter().map(line).collect(),
     )

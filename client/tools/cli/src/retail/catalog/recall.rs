@@ -6,7 +6,7 @@ use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_engines::output::tables::{or_blank, sparse_table};
 use holdfast_engines::output::{Output, quantity};
 use holdfast_sdk::api::{CatalogItem, ItemOrder, NewStopSale};
-use holdfast_sdk::model::{ItemId, Reason};
+use holdfast_sdk::model::{ItemId, LotCode, Reason};
 use holdfast_sdk::{Client, Error, OrderStage};
 use serde::Serialize;
 
@@ -26,7 +26,7 @@ pub struct StopArgs {
 #[derive(Debug, Args)]
 pub struct OrderArgs {
     /// Item ID
-    item: ItemId,
+    pub item: ItemId,
     /// List only the shipped orders whose units were booked from this time on, in RFC 3339 format [default: all that the ledger has]
     #[arg(long, value_name = "TIME", value_parser = rfc3339_time)]
     since: Option<String>,
@@ -38,11 +38,11 @@ pub struct OrderArgs {
 /// An item's orders, in the shape of `-o json`.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-struct Orders {
+pub struct Orders {
     open_orders: Vec<ItemOrder>,
     shipped_orders: Vec<ItemOrder>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    ledger_starts_at: Option<String>,
+    pub ledger_starts_at: Option<String>,
 }
 
 /// A stopped item's entry, with its orders.
@@ -59,7 +59,7 @@ impl StopArgs {
         let item = &self.orders.item;
         let entry = client.stop_sale(item, &NewStopSale::new(self.reason)).await?;
         out.line(&super::table(std::slice::from_ref(&entry)).to_string())?;
-        let orders = self.orders.read(client).await.map_err(|error| {
+        let orders = self.orders.read(client, None).await.map_err(|error| {
             Failure::Check(format!("the sale of {item} is stopped, but its orders were not read: {error}; run holdfast catalog orders"))
         })?;
         if out.is_json() {
@@ -72,15 +72,19 @@ impl StopArgs {
 
 impl OrderArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let orders = self.read(client).await?;
+        let orders = self.read(client, None).await?;
         if out.is_json() { out.json(&orders) } else { self.print(out, &orders) }
     }
 
     /// Reads the open orders first, so that one which is shipped meanwhile is in both lists and not in neither.
-    async fn read(&self, client: &Client) -> Result<Orders, Error> {
-        let open = client.item_orders(&self.item, &OrderStage::Open).await?;
+    pub async fn read(&self, client: &Client, lot: Option<&LotCode>) -> Result<Orders, Error> {
+        let read = async |stage: OrderStage| match lot {
+            Some(lot) => client.lot_orders(&self.item, lot, &stage).await,
+            None => client.item_orders(&self.item, &stage).await,
+        };
+        let open = read(OrderStage::Open).await?;
         let stage = self.since.clone().map_or(OrderStage::Shipped, OrderStage::ShippedSince);
-        let shipped = client.item_orders(&self.item, &stage).await?;
+        let shipped = read(stage).await?;
         Ok(Orders {
             open_orders: open.orders,
             shipped_orders: shipped.orders,
@@ -88,7 +92,7 @@ impl OrderArgs {
         })
     }
 
-    fn print(&self, out: &Output, orders: &Orders) -> CliResult {
+    pub fn print(&self, out: &Output, orders: &Orders) -> CliResult {
         for (stage, lines) in [("open", &orders.open_orders), ("shipped", &orders.shipped_orders)] {
             out.line(&format!("{stage}: {}", quantity(lines.len(), "order line", "order lines")))?;
             if !lines.is_empty() {

@@ -9,6 +9,7 @@ use holdfast_sdk::model::{HoldId, Reason, Reference};
 use uuid::Uuid;
 
 use crate::retail::args::line_args::{line, unless_empty};
+use crate::retail::args::lot::LotArgs;
 use crate::retail::args::occurred::Occurred;
 use crate::retail::holds::print;
 
@@ -31,6 +32,8 @@ pub enum BlockCommand {
         /// Hold ID of the block, generated if omitted. Reuse it to retry safely
         #[arg(long)]
         id: Option<HoldId>,
+        #[command(flatten)]
+        lot: LotArgs,
     },
     /// Put blocked units back on sale
     Release(EndArgs),
@@ -41,6 +44,8 @@ pub enum BlockCommand {
         /// The units went back to their supplier, which is no loss
         #[arg(long)]
         to_supplier: bool,
+        #[command(flatten)]
+        lot: LotArgs,
         #[command(flatten)]
         occurred: Occurred,
     },
@@ -73,16 +78,18 @@ impl EndArgs {
 impl BlockCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let block = match self {
-            Self::Create { lines, reason, reference, id } => {
+            Self::Create { lines, reason, reference, id, lot } => {
                 let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
                 let mut body = NewBlock::new(lines, reason);
                 (body.hold_id, body.reference) = (Some(id), reference);
+                (body.lot, body.expires_on) = lot.members();
                 client.block(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?
             }
             Self::Release(args) => client.release_block(args.block, &args.into_body()).await?,
-            Self::WriteOff { args, to_supplier, occurred } => {
+            Self::WriteOff { args, to_supplier, lot, occurred } => {
                 let (block, mut body) = (args.block, args.into_body());
                 (body.to_supplier, body.occurred_at) = (to_supplier, occurred.at);
+                (body.lot, body.expires_on) = lot.members();
                 client.write_off(block, &body).await?
             }
         };

@@ -28,6 +28,7 @@ use self::output::print;
 use crate::duration;
 use crate::retail::args::checkout::{GoodsChecks, Lifetime, Reacquire, Shortage};
 use crate::retail::args::line_args::{line, pick_line, sourced_line, unless_empty};
+use crate::retail::args::lot::LotArgs;
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::reporting::ReportedBy;
 use crate::retail::args::row_args::RowArgs;
@@ -346,6 +347,8 @@ pub struct ReturnArgs {
     #[arg(long)]
     id: Option<ReturnId>,
     #[command(flatten)]
+    lot: LotArgs,
+    #[command(flatten)]
     by: ReportedBy,
     #[command(flatten)]
     guard: IfVersion,
@@ -492,6 +495,7 @@ impl ReturnArgs {
         body.occurred_at = self.occurred.at;
         body.if_version = self.guard.if_version;
         body.reporter = self.by.reporter;
+        (body.lot, body.expires_on) = self.lot.members();
         let returned = client.return_order(self.order, &body).await;
         returned.map_err(|error| error.about(&format!("retry with --id {}", body.return_id)))
     }

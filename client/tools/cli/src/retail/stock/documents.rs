@@ -115,7 +115,7 @@ impl DocumentCommand {
                 for (line, qty) in with_quantities(open, exceptions)? {
                     let mut body = RequestShipment::new();
                     (body.qty, body.occurred_at, body.if_version) = (qty, occurred.at, line.version);
-                    commands.push(body.into_command(id_of(line)?));
+                    commands.push(body.into_command(id_of(line)?).map_err(Failure::Usage)?);
                 }
             }
             Self::Receive { exceptions, occurred, .. } => {
@@ -130,7 +130,7 @@ impl DocumentCommand {
                         .transpose()
                         .map_err(|error| Failure::Usage(error.to_string()))?;
                     (body.occurred_at, body.if_version) = (occurred.at, line.version);
-                    commands.push(body.into_command(id_of(line)?));
+                    commands.push(body.into_command(id_of(line)?).map_err(Failure::Usage)?);
                 }
             }
             Self::Cancel { reason, .. } => {

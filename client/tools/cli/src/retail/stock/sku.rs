@@ -10,6 +10,7 @@ use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBa
 use holdfast_sdk::{Client, Error, RowQuery};
 
 use crate::retail::args::cost::CostArgs;
+use crate::retail::args::lot::LotArgs;
 use crate::retail::args::occurred::Occurred;
 use crate::retail::args::paging;
 use crate::retail::args::reporting::{QtyMeaning, ReportedBy};
@@ -60,6 +61,8 @@ pub enum Sku {
         #[arg(long)]
         expected_version: Option<u64>,
         #[command(flatten)]
+        lot: LotArgs,
+        #[command(flatten)]
         occurred: Occurred,
     },
     /// Record a physical stock count
@@ -82,6 +85,8 @@ pub enum Sku {
         #[arg(long, value_name = "ORDER")]
         order_reference: Option<Reference>,
         #[command(flatten)]
+        lot: LotArgs,
+        #[command(flatten)]
         by: ReportedBy,
         #[command(flatten)]
         meaning: QtyMeaning,
@@ -99,6 +104,8 @@ pub enum Sku {
         r#return: bool,
         #[command(flatten)]
         invoice: CostArgs,
+        #[command(flatten)]
+        lot: LotArgs,
         #[command(flatten)]
         by: ReportedBy,
         #[command(flatten)]
@@ -227,6 +234,16 @@ pub struct About {
     occurred_at: Option<String>,
 }
 
+impl About {
+    /// Builds the body of a count.
+    pub fn into_count(self, counted: u64) -> Count {
+        let mut body = Count::new(counted);
+        (body.reason, body.reference) = (self.reason, self.reference);
+        (body.event_id, body.occurred_at) = (self.event_id, self.occurred_at);
+        body
+    }
+}
+
 /// Parses a quantity argument.
 pub fn quantity(text: &str) -> Result<Quantity, String> {
     let units = text.parse::<u64>().map_err(|error| error.to_string())?;
@@ -257,24 +274,23 @@ impl Sku {
                 return out
                     .print(&row, |row| tables::rows_with(std::slice::from_ref(row), off_sale.as_ref()));
             }
-            Self::Adjust { row, reason, to_supplier, reference, expected_version, occurred } => {
+            Self::Adjust { row, reason, to_supplier, reference, expected_version, lot, occurred } => {
                 let mut body = Adjustment::new(row.rest.0, reason);
                 (body.reference, body.expected_version, body.occurred_at) =
                     (reference, expected_version, occurred.at);
                 body.to_supplier = to_supplier;
+                (body.lot, body.expires_on) = lot.members();
                 let body = body.checked().map_err(|_| {
                     Failure::Usage("--to-supplier takes units away, so DELTA must be negative".to_owned())
                 })?;
                 client.adjust_row(&row.store, &row.item, &body).await?
             }
             Self::Count { row, as_of_seq, about } => {
-                let About { reason, reference, event_id, occurred_at } = about;
-                let mut body = Count::new(row.rest.0);
-                (body.as_of_seq, body.reason, body.reference) = (as_of_seq, reason, reference);
-                (body.event_id, body.occurred_at) = (event_id, occurred_at);
+                let mut body = about.into_count(row.rest.0);
+                body.as_of_seq = as_of_seq;
                 client.count(&row.store, &row.item, &body).await?
             }
-            Self::Sale { row, order_reference, by, meaning, about } => {
+            Self::Sale { row, order_reference, lot, by, meaning, about } => {
                 let mut body = NewSale::new(row.rest.0);
                 body.reason = about.reason;
                 body.reference = about.reference;
@@ -283,12 +299,14 @@ impl Sku {
                 body.reporter = by.reporter;
                 body.qty_counts = meaning.qty_counts;
                 body.order_reference = order_reference;
+                (body.lot, body.expires_on) = lot.members();
                 client.sell_row(&row.store, &row.item, &body).await?
             }
-            Self::Receive { row, r#return, invoice, by, meaning, about } => {
+            Self::Receive { row, r#return, invoice, lot, by, meaning, about } => {
                 let kind = if r#return { "RETURN" } else { "DELIVERY" }.to_owned();
                 let mut body = NewReceipt::new(row.rest.0);
                 body.kind = kind;
+                (body.lot, body.expires_on) = lot.members();
                 body.cost = invoice.of_item(client, &row.item).await?;
                 body.reason = about.reason;
                 body.reference = about.reference;

@@ -19,6 +19,7 @@ use uuid::Uuid;
 use super::documents::DocumentCommand;
 use crate::engine_args::lists::TransferFile;
 use crate::retail::args::cost::CostArgs;
+use crate::retail::args::lot::LotArgs;
 use crate::retail::args::occurred::{Occurred, rfc3339_time};
 use crate::retail::args::paging;
 use crate::retail::args::reporting::ReportedBy;
@@ -42,6 +43,8 @@ pub enum TransferCommand {
         #[arg(long, value_name = "BLOCK")]
         from_block: Option<HoldId>,
         #[command(flatten)]
+        lot: LotArgs,
+        #[command(flatten)]
         occurred: Occurred,
         #[command(flatten)]
         details: ShipmentArgs,
@@ -64,6 +67,8 @@ pub enum TransferCommand {
         /// Units that leave. Fewer than were requested free the rest, and 0 cancels the request. Defaults to all
         qty: Option<u64>,
         #[command(flatten)]
+        lot: LotArgs,
+        #[command(flatten)]
         guard: IfVersion,
         #[command(flatten)]
         occurred: Occurred,
@@ -74,7 +79,7 @@ pub enum TransferCommand {
     /// Book a file of requests, shipments, expected deliveries or returns to suppliers
     ///
     /// A line has an item, a quantity in the item's unit, its stores and a reference. The fields of --column are from, to, item,
-    /// quantity, unit, supplier, reference and expectedAt, and for deliveries cost, costPer and currency. Importing a file again adds
+    /// quantity, unit, supplier, reference, expectedAt, lot and expiresOn, and for deliveries cost, costPer and currency. Importing a file again adds
     /// nothing twice. Exits with 1 if any line was rejected; the reject file lists those lines with the reasons.
     ///
     /// Example: holdfast transfer import order.csv --as deliveries --to S1 --supplier Acme --reference PO-31
@@ -91,6 +96,8 @@ pub enum TransferCommand {
         /// Name of the supplier. Required without --expected-at
         #[arg(long, required_unless_present = "expected_at")]
         supplier: Option<Reference>,
+        #[command(flatten)]
+        lot: LotArgs,
         #[command(flatten)]
         invoice: CostArgs,
         #[command(flatten)]
@@ -135,6 +142,8 @@ pub enum TransferCommand {
         /// Book all of the units even if that is more than is in transit
         #[arg(long, requires = "qty")]
         allow_excess: bool,
+        #[command(flatten)]
+        lot: LotArgs,
         #[command(flatten)]
         invoice: CostArgs,
         #[command(flatten)]
@@ -332,10 +341,11 @@ impl TransferCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let transfer = match self {
             Self::List(args) => return args.run(client, out).await,
-            Self::Ship { source, at_once, from_block, occurred, details } => {
+            Self::Ship { source, at_once, from_block, lot, occurred, details } => {
                 let mut body = NewShipment::new(source.item, source.rest.to, source.rest.qty);
                 (body.from_store_id, body.at_once) = (Some(source.store), at_once);
                 (body.from_block_id, body.occurred_at) = (from_block, occurred.at);
+                (body.lot, body.expires_on) = lot.members();
                 details.send(client, body).await?
             }
             Self::Request { source, details } => {
@@ -343,17 +353,19 @@ impl TransferCommand {
                 (body.from_store_id, body.requested) = (Some(source.store), true);
                 details.send(client, body).await?
             }
-            Self::ShipRequest { transfer, qty, guard, occurred } => {
+            Self::ShipRequest { transfer, qty, lot, guard, occurred } => {
                 let mut body = RequestShipment::new();
                 (body.qty, body.occurred_at, body.if_version) = (qty, occurred.at, guard.if_version);
+                (body.lot, body.expires_on) = lot.members();
                 return print(out, &client.ship_request(transfer, &body).await?);
             }
             Self::Document(command) => return command.run(client, out).await,
             Self::Import(args) => return args.into_options().run(client, out).await,
-            Self::Expect { destination, supplier, invoice, details } => {
+            Self::Expect { destination, supplier, lot, invoice, details } => {
                 let cost = invoice.of_item(client, &destination.item).await?;
                 let mut body = NewShipment::new(destination.item, destination.store, destination.rest.0);
                 (body.supplier, body.cost) = (supplier, cost);
+                (body.lot, body.expires_on) = lot.members();
                 details.send(client, body).await?
             }
             Self::Get { transfer } => return print(out, &client.get_transfer(transfer).await?),
@@ -365,10 +377,11 @@ impl TransferCommand {
                 body.if_version = guard.if_version;
                 client.change_transfer(transfer, &body).await?
             }
-            Self::Receive { transfer, qty, allow_excess, invoice, by, guard, occurred } => {
+            Self::Receive { transfer, qty, allow_excess, lot, invoice, by, guard, occurred } => {
                 let mut body = TransferReceipt::new();
                 (body.qty, body.allow_excess, body.occurred_at) = (qty, allow_excess, occurred.at);
                 body.reporter = by.reporter;
+                (body.lot, body.expires_on) = lot.members();
                 body.cost = invoice.of_delivery(client, transfer).await?;
                 body.if_version = guard.if_version;
                 client.receive_shipment(transfer, &body).await?

@@ -168,6 +168,9 @@ fn clear(entry: &mut CatalogItem, emptied: Emptied) {
     if emptied.has(Field::Cost) {
         entry.tagged.set_cost_from(clock::now(), None);
     }
+    if emptied.has(Field::MinShelfLife) {
+        entry.tagged.min_shelf_life_days = 0;
+    }
     entry.tagged.unit.take_if(|_| emptied.has(Field::Unit));
 }
 
@@ -209,6 +212,7 @@ fn merge_details(entry: &mut CatalogItem, stated: &StatedDetails, faults: &mut V
     tagged.supplier = stated.supplier.clone().or(tagged.supplier.take());
     tagged.attributes =
         stated.attributes.clone().or(tagged.attributes.take()).filter(|pairs| !pairs.is_empty());
+    tagged.min_shelf_life_days = stated.min_shelf_life_days.unwrap_or(tagged.min_shelf_life_days);
     if stated.stop_sale == Some(None) && tagged.stop_sale.is_some() {
         faults.push(codes::stop_sale_stays());
     }

@@ -22,6 +22,7 @@ pub fn between(before: Option<&CatalogItem>, after: &CatalogItem, dated: Option<
     patch.unit = (new.unit != old.unit).then(|| new.unit.clone());
     patch.category = (new.category != old.category).then(|| new.category.clone());
     patch.supplier = (new.supplier != old.supplier).then(|| new.supplier.clone());
+    patch.min_shelf_life_days = Some(new.min_shelf_life_days).filter(|days| *days != old.min_shelf_life_days);
     patch.attributes = (new.attributes != old.attributes).then(|| {
         let removed = old.attributes.iter().flat_map(Metadata::as_map).map(|(key, _)| key.clone()).collect();
         new.attributes.clone().map(|set| AttributeChanges { set, removed })

@@ -208,6 +208,10 @@ fn describe(entry: &CatalogItem) -> String {
         entry.attributes.iter().flat_map(Metadata::as_map).map(|(key, value)| format!("{key}={value}")),
     );
     parts.extend(entry.exact().map(|cost| format!("cost {}", money::format_cost(cost))));
+    parts.extend(
+        (entry.min_shelf_life_days > 0)
+            .then(|| format!("minimum shelf life {}", quantity(entry.min_shelf_life_days, "day", "days"))),
+    );
     parts.extend(entry.stop_sale.iter().map(|stop| format!("sale stopped: {}", stop.reason)));
     printable(&parts.join(", ")).into_owned()
 }

@@ -59,11 +59,14 @@ impl CatalogTable {
             faults.push(codes::conflicting_value("unit", "the unit"));
         }
         if let Some(details) = stated.details {
-            let (kept, StatedDetails { category, supplier, attributes, cost, stop_sale }) =
-                (entry.details.get_or_insert_default(), *details);
+            let (
+                kept,
+                StatedDetails { category, supplier, attributes, cost, stop_sale, min_shelf_life_days },
+            ) = (entry.details.get_or_insert_default(), *details);
             keep_first("category", &mut kept.category, category, faults);
             keep_first("supplier", &mut kept.supplier, supplier, faults);
             keep_first("attributes", &mut kept.attributes, attributes, faults);
+            keep_first("minShelfLifeDays", &mut kept.min_shelf_life_days, min_shelf_life_days, faults);
             // One line may state the cost of a case, and another that of a piece.
             let cost = cost.filter(|cost| {
                 kept.cost.is_none_or(|kept| !is_same_cost(*cost, kept) && !is_same_cost(kept, *cost))
@@ -145,6 +148,10 @@ impl CatalogTable {
         self.entries.retain(|(_, entry)| keeps(entry));
         self.positions =
             self.entries.iter().enumerate().map(|(position, (_, it))| (it.item.clone(), position)).collect();
+    }
+
+    pub fn get(&self, item: &ItemId) -> Option<&CatalogLine> {
+        Some(&self.entries[*self.positions.get(item)?].1)
     }
 
     pub fn contains(&self, item: &ItemId) -> bool {

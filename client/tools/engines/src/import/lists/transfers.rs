@@ -9,12 +9,13 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_files::columns::{
     HELD_BACK, KnownItems, TransferArgs, TransferKind, TransferLine, read_transfers,
 };
+use holdfast_files::lots::condense;
 use holdfast_files::message::{Message, codes, listed};
 use holdfast_files::money;
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{Adjustment, BatchCommand, ErrorCode, ItemCost, NewShipment, Problem};
 use holdfast_sdk::model::{
-    Code, Command, Cost, ItemId, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId,
+    Code, Command, Cost, ItemId, MAX_LOTS, Quantity, Reason, Reference, SUPPLIER_RETURN, StoreId, TransferId,
 };
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
@@ -26,6 +27,7 @@ use super::report::{Line, ListOptions, ListReport};
 use crate::Task;
 use crate::cluster::{known_items, known_stores, time_zone};
 use crate::import::commands::create;
+use crate::import::lots::with_lots;
 use crate::output::failure::{CliResult, Failure, refusal_message};
 use crate::output::{Output, amounts};
 use crate::runs::{BATCH, CONCURRENT_READS};
@@ -63,7 +65,16 @@ impl TransferImport {
         }
         let list = read_transfers(&self.list.file, &self.reading, &mut known)?;
         let (mut report, lines) = ListReport::start(&self.list, out, list, self.reading.list.raw)?;
-        let lines = join_lots(lines, self.reading.sum_duplicates, &mut report)?;
+        let mut lines = join_lots(lines, self.reading.sum_duplicates, &mut report)?;
+        let mut warning = None;
+        for line in &mut lines {
+            if !condense(&mut line.stated.lots) {
+                warning.get_or_insert_with(|| codes::too_many_lots(line.number, &line.stated.item, MAX_LOTS));
+            }
+        }
+        if let Some(warning) = warning {
+            report.warn(out, warning);
+        }
         let lines = check(client, kind, self.occurred_at, lines, &mut report).await?;
         let bar = out.progress(lines.len() as u64, "import");
         let aliases = known.aliases();
@@ -240,7 +251,7 @@ fn join_lots(
     let (mut positions, mut lots, mut incomplete) = (HashMap::new(), HashSet::new(), HashSet::new());
     for line in lines {
         let id = id_of(&line.stated);
-        let is_new_lot = line.stated.lot.is_some_and(|lot| lots.insert((id, lot)));
+        let is_new_lot = line.stated.part.is_some_and(|lot| lots.insert((id, lot)));
         let first = match positions.entry(id) {
             Entry::Occupied(position) => &mut joined[*position.get()],
             Entry::Vacant(position) => {
@@ -250,10 +261,11 @@ fn join_lots(
             }
         };
         let is_part =
-            is_new_lot && first.stated.lot.is_some() && first.stated.expected_at == line.stated.expected_at;
+            is_new_lot && first.stated.part.is_some() && first.stated.expected_at == line.stated.expected_at;
         if let Some(sum) = sum_of(&first.stated, &line.stated).filter(|_| is_part || sum_duplicates) {
             (first.stated.qty, first.stated.cost) = sum;
             first.stated.expected_at = first.stated.expected_at.max(line.stated.expected_at);
+            first.stated.lots.extend(line.stated.lots);
         } else {
             incomplete.insert(id);
             report.reject(&line, &codes::duplicate_transfer(first.number))?;
@@ -312,7 +324,10 @@ async fn check(
             Some(codes::unknown_store(store, known_stores::unknown(store, stores)))
         });
         match unknown.map_or_else(|| command_of(kind, occurred_at, stated), Err) {
-            Ok(command) => usable.push((line, command)),
+            Ok(command) => {
+                let command = with_lots(command, &stated.lots);
+                usable.push((line, command));
+            }
             Err(reason) => report.reject(&line, &reason)?,
         }
     }
@@ -368,7 +383,8 @@ mod tests {
     fn the_id_of_a_line_is_stable_and_does_not_depend_on_its_quantity() {
         let line = |qty: u64| TransferLine {
             id: None,
-            lot: None,
+            part: None,
+            lots: Vec::new(),
             from: "S1".parse().ok(),
             to: "S2".parse().ok(),
             item: "MUG".parse().unwrap(),

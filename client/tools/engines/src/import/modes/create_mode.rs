@@ -15,7 +15,7 @@ use crate::import::run::RunLabel;
 use crate::output::failure::CliResult;
 use crate::runs::BATCH;
 
-/// Creates the missing rows. A row's policy, blocks, negative balance and retired flag are in the same log entry as its creation, so an
+/// Creates the missing rows. A row's policy, lots, blocks, negative balance and retired flag are in the same log entry as its creation, so an
 /// interrupted import leaves no row half done, and a rerun may skip every row that exists.
 pub async fn apply(
     client: &Client,
@@ -40,7 +40,7 @@ pub async fn apply(
                 }
                 None => {
                     batch.push(commands::create(&row.store, &row.item, row.on_hand.max(0).unsigned_abs()));
-                    batch.extend((row.on_hand < 0).then(|| commands::opening(row)));
+                    batch.extend((row.on_hand < 0 || !row.lots().is_empty()).then(|| commands::opening(row)));
                     batch.extend(commands::settings(row, RowState::default(), label));
                 }
             }

@@ -95,11 +95,12 @@ impl SetRun<'_> {
         if !self.label.book_entry {
             return Ok(positions.filter(has_quantity).collect());
         }
-        // A change of settings writes a movement anyway, and an exported row has a time of its own.
+        // A change of settings writes a movement anyway, an exported row has a time of its own, and an agreement has no lots.
         let is_plain = |&position: &usize| {
             let row = &self.rows[position];
             row.has_quantity
                 && row.exported().is_none()
+                && row.lots().is_empty()
                 && self.counted(position) == row.on_hand
                 && self
                     .current

@@ -17,7 +17,7 @@ use crate::money;
 pub(super) const NO_POINT: ExportPoint = ExportPoint { at: UtcMillis(0), seq: Seq(0) };
 
 /// The fields of an entry in the order of their values, which is a file format.
-const ENTRY_FIELDS: [Field; 10] = [
+const ENTRY_FIELDS: [Field; 11] = [
     Field::Name,
     Field::Code,
     Field::Tracked,
@@ -28,6 +28,7 @@ const ENTRY_FIELDS: [Field; 10] = [
     Field::Attributes,
     Field::Component,
     Field::StopSale,
+    Field::MinShelfLife,
 ];
 
 fn hash(value: Option<impl Serialize>) -> i64 {
@@ -88,6 +89,7 @@ fn entry_values(line: &CatalogLine) -> Vec<i64> {
         hash(details.attributes.as_ref().filter(|pairs| !pairs.is_empty())),
         hash(Some(&line.components).filter(|parts| !parts.is_empty())),
         hash(details.stop_sale.as_ref().and_then(Option::as_ref)),
+        hash(details.min_shelf_life_days.filter(|days| *days > 0)),
     ]
 }
 
@@ -105,6 +107,7 @@ pub fn entry_baseline(epoch: &str, entry: &CatalogItem) -> Baseline {
         supplier: entry.supplier.clone(),
         attributes: entry.attributes.clone(),
         cost: entry.exact(),
+        min_shelf_life_days: Some(entry.min_shelf_life_days),
         stop_sale: entry.stop_sale.as_ref().map(|stop| Reason::new(&stop.reason).ok()),
     };
     let line = CatalogLine {
@@ -153,6 +156,7 @@ pub fn keep_edited_entry(source: &mut Source, line: &mut CatalogLine) -> Result<
             Field::Unit => line.unit = None,
             Field::Attributes => details.attributes = None,
             Field::Component => (line.components, line.replaces_components) = Default::default(),
+            Field::MinShelfLife => details.min_shelf_life_days = None,
             _ => details.stop_sale = None,
         }
     }

@@ -10,8 +10,8 @@ use crate::columns::stock::layout::Layout;
 use crate::columns::vocabulary::case_field;
 use crate::columns::words::{
     ATTRIBUTES, BARCODE, BARCODE_ES_PT, CATEGORY, CATEGORY_ES_PT, CODE_QTY, COMPONENT_QTY, COMPONENTS, COST,
-    COST_ES_PT, CURRENCY, DEPARTMENT, DERIVED_COST, NAMES, OTHER_BARCODES, STOP_SALE, SUPPLIER,
-    SUPPLIER_ES_PT, UNIT,
+    COST_ES_PT, CURRENCY, DEPARTMENT, DERIVED_COST, MIN_SHELF_LIFE, NAMES, OTHER_BARCODES, STOP_SALE,
+    SUPPLIER, SUPPLIER_ES_PT, UNIT,
 };
 use crate::message::{Message, codes};
 
@@ -46,6 +46,7 @@ pub struct CatalogColumns {
     pub attributes: Option<usize>,
     pub cost: Option<CostColumns>,
     pub stop_sale: Option<usize>,
+    pub min_shelf_life: Option<usize>,
     /// The fields that were left out because several columns compete, each with the choice that it needs.
     pub doubts: Vec<(Field, Message)>,
 }
@@ -97,6 +98,7 @@ impl CatalogColumns {
             None => None,
         };
         let stop_sale = find(Field::StopSale, &[STOP_SALE, "salestopped"])?;
+        let min_shelf_life = find(Field::MinShelfLife, &[MIN_SHELF_LIFE])?;
         let codes = if header.is_chosen(Field::Code) {
             Vec::from_iter(find(Field::Code, &[])?)
         } else {
@@ -127,6 +129,7 @@ impl CatalogColumns {
             attributes,
             cost,
             stop_sale,
+            min_shelf_life,
             doubts,
         })
     }
@@ -168,7 +171,7 @@ impl CatalogColumns {
         ]
         .into_iter()
         .chain(CostColumns::fields(self.cost))
-        .chain([(Field::StopSale, self.stop_sale)])
+        .chain([(Field::StopSale, self.stop_sale), (Field::MinShelfLife, self.min_shelf_life)])
         {
             fields.extend(column.map(|column| (field, column)));
         }
@@ -183,7 +186,9 @@ impl CatalogColumns {
             && self.tracked.is_none()
             && !self.names_units
             && self.cost.is_none()
-            && [self.category, self.supplier, self.attributes, self.stop_sale].iter().all(Option::is_none)
+            && [self.category, self.supplier, self.attributes, self.stop_sale, self.min_shelf_life]
+                .iter()
+                .all(Option::is_none)
     }
 }
 

@@ -1,9 +1,9 @@
-//! Reads an item's category, supplier, attributes, cost and stop-sale from the current record.
+//! Reads an item's category, supplier, attributes, cost, stop-sale and minimum shelf life from the current record.
 
 use std::collections::BTreeMap;
 
 use holdfast_api::ItemCost;
-use holdfast_model::{Cost, ItemId, Metadata, Reason, Reference};
+use holdfast_model::{Cost, ItemId, MAX_SHELF_LIFE_DAYS, Metadata, Reason, Reference};
 use serde_json::Value;
 
 use super::reader::{exact_name, stored_text, tidy_name};
@@ -13,7 +13,7 @@ use crate::columns::ids::is_placeholder;
 use crate::columns::source::Source;
 use crate::columns::stock::layout::Layout;
 use crate::columns::stock::plan::Plan;
-use crate::columns::{BASELINE, units};
+use crate::columns::{BASELINE, scaled, units};
 use crate::message::{Message, codes, quoted};
 
 /// What a record states about an item's purchasing and sale. `None` leaves a value as it is.
@@ -29,6 +29,8 @@ pub struct StatedDetails {
     pub cost: Option<Cost>,
     /// The reason for which the sale is to be stopped, or `Some(None)` if the record says that it is not stopped.
     pub stop_sale: Option<Option<Reason>>,
+    /// How many days before their date the item's lots go off sale.
+    pub min_shelf_life_days: Option<u32>,
 }
 
 /// Reads the details of `item`, and adds the reason for each value that is left out to `faults`.
@@ -47,6 +49,9 @@ pub fn read(source: &mut Source, plan: &Plan, item: &ItemId, faults: &mut Vec<Me
         supplier: label(Field::Supplier, supplier),
         attributes: attributes.and_then(|column| usable(read_attributes(source, column), faults)),
         cost: columns.cost.and_then(|columns| usable(read_cost(source, plan, columns, item), faults)),
+        min_shelf_life_days: columns
+            .min_shelf_life
+            .and_then(|column| usable(read_days(source, column), faults)),
         stop_sale: columns.stop_sale.and_then(|column| {
             match stored_text(source, plan, item, Field::StopSale, column) {
                 Some(reason) => Some(Reason::new(reason).ok()),
@@ -71,6 +76,17 @@ fn text(source: &Source, column: usize, is_exact: bool) -> Result<Option<String>
 fn read_label(source: &Source, column: usize, is_exact: bool) -> Result<Option<Reference>, Message> {
     let label = text(source, column, is_exact)?.map(Reference::new).transpose();
     label.map_err(|error| left_out(source, column, error))
+}
+
+fn read_days(source: &Source, column: usize) -> Result<Option<u32>, Message> {
+    let text = source.text(column);
+    if text.is_empty() || is_placeholder(text) {
+        return Ok(None);
+    }
+    let days = scaled(text, None, 0).ok().and_then(|days| u32::try_from(days).ok());
+    let fault =
+        || left_out(source, column, format!("expected a number of days from 0 to {MAX_SHELF_LIFE_DAYS}"));
+    days.filter(|days| *days <= MAX_SHELF_LIFE_DAYS).map(Some).ok_or_else(fault)
 }
 
 /// Reads a JSON object, or a list such as `size=M; colour: red`.

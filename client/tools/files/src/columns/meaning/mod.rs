@@ -11,8 +11,9 @@ mod selection;
 mod states;
 mod survey;
 
-pub use self::dates::{possible_dates, with_iso_date};
-pub(super) use self::dates::{proves_order, split_date};
+pub(super) use self::dates::split_date;
+pub use self::dates::{possible_dates, proves_order, with_iso_date};
+pub(crate) use self::roles::lot_subject;
 pub use self::roles::{FileKind, Role};
 pub(super) use self::selection::Filter;
 pub use self::selection::Selection;

@@ -37,8 +37,9 @@ impl Review {
         let (header, mapping) = (&source.header, &source.mapping);
         let store = mapping.columns_of(&[Field::Store, Field::To]).next();
         let is_settled = |column: usize, role: Role| {
+            let is_surveyed = |field: &Field| matches!(field, Field::Name | Field::Lot | Field::ExpiresOn);
             let is_used =
-                mapping.columns.iter().any(|(field, used, _)| *used == column && *field != Field::Name);
+                mapping.columns.iter().any(|(field, used, _)| *used == column && !is_surveyed(field));
             is_used
                 || header.is_ignored(column)
                 || (source.filter.has(column) && !matches!(role, Role::Lot | Role::Expiry | Role::Date))
@@ -51,9 +52,12 @@ impl Review {
                     _ => false,
                 }
         };
+        let mut survey = Survey::new(kind, header.names(), is_settled);
+        // `--column` may name others.
+        survey.lots.extend(mapping.columns_of(&[Field::Lot, Field::ExpiresOn]));
         Self {
             kind,
-            survey: Survey::new(kind, header.names(), is_settled),
+            survey,
             store,
             items: mapping.columns_of(&[Field::Item]).chain(mapping.columns_of(&[Field::Code])).collect(),
             barcode: mapping.columns_of(&[Field::Code]).next(),

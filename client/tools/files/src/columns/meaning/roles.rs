@@ -6,6 +6,7 @@ use crate::columns::vocabulary::words;
 use crate::columns::words::{
     PARTICLES, PLACE, PLACE_ES_PT, SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, UNIT, VAGUE_UNIT,
 };
+use crate::lots::is_lot_column;
 
 /// These only say that a column identifies its subject, as in `Branch no.` and `Nombre de tienda`.
 const IDENTIFYING: &str = "id code cod codigo no nr nbr num number numero n name nombre nome key ref";
@@ -30,11 +31,15 @@ const RETURN_FLAGS: &str = "return refund devolucion devolucao";
 const REFUNDED_FLAGS: &str = "returned refunded devuelto devolvido reembolsado";
 /// These may stand beside the word of a flag, as in `Is void` and `Cancelled at`.
 const FLAG_WORDS: &str = "is es flag ind indicator line item sale transaction yn y at on date fecha";
-const LOTS: &str = "lot lote batch serial charge serie imei lotserial";
+const LOTS: &str = "lot lote batch serial charge serie imei";
 const BINS: &str =
     "bin shelf aisle rack pallet estante estanteria pasillo prateleira lagerplatz binlocation shelflocation";
 const EXPIRIES: &str = "expiry expiration expires exp bbd bbe bestbefore useby sellby caducidad vencimiento vence venc validade \
-    mhd";
+    mhd expire vto vcto vencto consumopreferente consumirantes bestbeforeend bestby prazovalidade expiracion expiracao \
+    mindesthaltbarkeit mindesthaltbarkeitsdatum verfallsdatum";
+/// These may stand beside such a word, as in `F. caducidad` and `Expires on`.
+const EXPIRY_WORDS: &str =
+    "date datum fecha data f fec fech dt on at lot lote batch serial serie item product";
 const VARIANTS: &str = "size sizes colour color variant variation talla talle tamano tamanho cor variante grosse farbe \
     taille couleur";
 const DATE_WORDS: &str = "date datum fecha data day dia time timestamp datetime";
@@ -112,7 +117,7 @@ impl Role {
             |list: &str| String::from_iter(all.iter().filter(|word| !is_listed(list, word)).cloned());
         let has = |list: &str| all.iter().any(|word| is_listed(list, word));
         let only = |lists: &[&str]| all.iter().all(|word| lists.iter().any(|list| is_listed(list, word)));
-        let (whole, subject, undated) = (all.concat(), without(IDENTIFYING), without(DATE_WORDS));
+        let (whole, subject) = (all.concat(), without(IDENTIFYING));
         let is_any = |lists: &[&str]| lists.iter().any(|list| is_listed(list, &key(name)));
         let is_sale = kind == FileKind::Sales;
         let is_selling_place = is_listed(SELLING_PLACES, &subject) || key(name).starts_with("location");
@@ -134,14 +139,9 @@ impl Role {
             _ if has(STATUSES) && !has(OTHER_SUBJECTS) && !has(DATE_WORDS) => Self::Status,
             _ if (has(TYPES) && only(&[TYPES, LINE_SUBJECTS])) || whole == "direction" => Self::Status,
             _ if is_any(&[UNIT, VAGUE_UNIT]) => Self::Unit,
-            _ if is_listed(LOTS, &subject) || is_listed(BINS, &subject) => Self::Lot,
+            _ if is_listed(LOTS, &subject) || is_listed(BINS, &subject) || is_lot_column(name) => Self::Lot,
             _ if is_any(&[PLACE, PLACE_ES_PT]) => Self::Place,
-            _ if is_listed(EXPIRIES, &undated)
-                || is_listed(EXPIRIES, &without("f fec fech dt"))
-                || (has(EXPIRIES) && has(LOTS)) =>
-            {
-                Self::Expiry
-            }
+            _ if is_expiry(&all) => Self::Expiry,
             _ if has(VARIANTS)
                 && only(&[VARIANTS, IDENTIFYING, "item product shoe"])
                 && !has("id key ref") =>
@@ -157,6 +157,22 @@ impl Role {
             _ => return None,
         })
     }
+}
+
+/// Returns what a column's name says beside words such as `no.` and `de`.
+pub fn lot_subject(name: &str) -> String {
+    let is_telling =
+        |word: &String| ![IDENTIFYING, PARTICLES, "nro"].iter().any(|list| is_listed(list, word));
+    words(name).into_iter().filter(is_telling).collect()
+}
+
+fn is_expiry(words: &[String]) -> bool {
+    let is_telling = |word: &&String| ![EXPIRY_WORDS, IDENTIFYING].iter().any(|list| is_listed(list, word));
+    let rest = String::from_iter(words.iter().filter(is_telling).cloned());
+    // Alone, `CAD` is a currency.
+    let is_abbreviated = rest == "cad" && words.iter().any(|word| is_listed("f fec fech fecha", word));
+    let bare = rest.strip_suffix("date").or(rest.strip_prefix("fecha")).unwrap_or(&rest);
+    is_abbreviated || is_listed(EXPIRIES, bare)
 }
 
 /// Returns whether a column has a document's number. It compares letters and not words, because `PONUMBER` and `P.O. No.` have no

@@ -97,7 +97,7 @@ pub struct Survey {
     kind: FileKind,
     columns: Vec<Column>,
     /// The columns of lots, whose lines may differ in their date.
-    lots: Vec<usize>,
+    pub(super) lots: Vec<usize>,
     lines: u64,
 }
 

@@ -18,7 +18,11 @@ use crate::message::{Message, argument, codes, quoted};
 /// Plans how to read the file with its current header, and prepares `source` for that.
 pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
     source.require(Vec::from_iter(other_download(source, args)))?;
-    let plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
+    let mut plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
+    if let Ok(plan) = &mut plan {
+        let quantities = Vec::from_iter(plan.quantities());
+        plan.lots.skip_serials(source, &quantities);
+    }
     let has_store = args.store.is_some();
     source.replaced_store = match &plan {
         Ok(plan) => plan.replaced_store,
@@ -55,6 +59,7 @@ pub fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, File
     let has_all = |names: &[&str]| names.iter().all(|name| source.header.has_spelling(name));
     source.has_whole_numbers |= plan.layout == Layout::Holdfast
         || has_all(&["storeId", "itemId", "reserved", "onHand"])
+        || has_all(&["itemId", "likelyQty"])
         || (has_all(&["itemId", BASELINE]) && !plan.slots.is_empty());
     Ok(plan)
 }
@@ -108,6 +113,7 @@ fn mapping(plan: &Plan) -> Mapping {
         plan.settings
             .fields()
             .into_iter()
+            .chain(plan.lots.fields())
             .chain(plan.catalog.fields())
             .map(|(field, column)| (field, column, None)),
     );

@@ -2,7 +2,6 @@
 
 pub mod candidates;
 mod cases;
-mod expiry;
 pub mod layout;
 pub mod locations;
 mod matching;
@@ -21,7 +20,6 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use self::candidates::{is_catalog_header, is_header, is_other_header};
-use self::expiry::ExpiredLots;
 use self::layout::Layout;
 use self::matching::{goods_document, match_columns};
 use self::plan::{Plan, StoreSource};
@@ -50,7 +48,6 @@ pub struct StockReader {
     catalog: CatalogReader,
     first_units: FirstUnits,
     review: Review,
-    expiries: ExpiredLots,
     shares_parent_stock: bool,
     /// What the lines so far leave open.
     choices: Vec<Message>,
@@ -101,7 +98,6 @@ impl StockReader {
             matches!(plan.layout, Layout::Holdfast | Layout::HoldfastCatalog) && !source.is_spreadsheet();
         Ok(Self {
             review: Review::new(&source, FileKind::Stock),
-            expiries: ExpiredLots::new(&source),
             shares_parent_stock: shares_parent_stock(&source, &plan),
             choices: Vec::new(),
             dashes: Vec::new(),
@@ -280,6 +276,15 @@ impl StockReader {
     /// Returns whether the file states stock, and not only settings or catalog entries.
     pub fn has_quantities(&self) -> bool {
         self.plan.quantities().next().is_some()
+    }
+
+    /// Returns the name of the column of expiry dates, if one is read.
+    pub fn expiry_column(&self) -> Option<&str> {
+        self.source
+            .mapping
+            .columns_of(&[super::Field::ExpiresOn])
+            .next()
+            .map(|at| self.source.header.name(at))
     }
 
     /// Returns whether only names, barcodes and kits are read.

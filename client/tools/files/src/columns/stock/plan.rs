@@ -13,6 +13,7 @@ use crate::columns::baseline::RowColumns;
 use crate::columns::catalog::CatalogColumns;
 use crate::columns::content::Sampler;
 use crate::columns::header::{Choices, Field, Header, STORE_NAMES};
+use crate::columns::lot_columns::LotColumns;
 use crate::columns::units;
 use crate::columns::vocabulary::{Likelihood, is_attribute, likelihood};
 use crate::columns::words::{
@@ -80,6 +81,7 @@ pub struct Plan {
     /// Set if the file has a number of cases.
     pub cases: Option<Cases>,
     pub settings: SettingColumns,
+    pub lots: LotColumns,
     /// Whether an empty quantity only means that the store does not carry the item, as in a file with a column for each store.
     pub skips_empty: bool,
     /// For each slot with a quantity, the columns of its units that are not for sale.
@@ -116,7 +118,9 @@ impl Plan {
             LowStockAt,
             Retired,
         ];
-        header.check_choices(&[&stock[..], &Field::CATALOG].concat()).map_err(|choice| vec![choice])?;
+        header
+            .check_choices(&[&stock[..], &LotColumns::FIELDS, &Field::CATALOG].concat())
+            .map_err(|choice| vec![choice])?;
         let layout = Layout::of(header);
         if args.import.catalog_only {
             return Self::for_catalog(header, layout).map_err(|choice| vec![choice]);
@@ -137,6 +141,9 @@ impl Plan {
                 return Ok(plan);
             }
         };
+        if plan.quantities().next().is_some() {
+            plan.lots = LotColumns::find(header, args.import.date_order).map_err(|choice| vec![choice])?;
+        }
         if !args.import.no_catalog {
             let mut taken = vec![plan.item];
             for slot in &plan.slots {
@@ -188,6 +195,7 @@ impl Plan {
             unit: if catalog.unit.is_none() { units::column(header, None)? } else { None },
             cases: None,
             settings: SettingColumns::default(),
+            lots: LotColumns::default(),
             skips_empty: false,
             states: Vec::new(),
             incoming: None,
@@ -300,6 +308,7 @@ impl Plan {
             unit,
             cases,
             settings,
+            lots: LotColumns::default(),
             skips_empty: has_locations && !layout.leaves_untracked_empty(),
             states,
             incoming: off_sale::incoming(header),

@@ -16,7 +16,7 @@ use crate::columns::header::{Field, key};
 use crate::columns::ids::{is_one_of, product_code};
 use crate::columns::lists::{check_unaltered, filled};
 use crate::columns::source::{REPEATED_HEADER, Source, TOTAL_ROW, text_of};
-use crate::columns::{CatalogLine, OffSale, StatedDetails, StockOutcome, StockRow, units};
+use crate::columns::{CatalogLine, StatedDetails, StockOutcome, StockRow, units};
 use crate::message::{Message, argument, codes, quoted};
 
 /// Odoo books the other side of each sale, purchase and loss in locations under these parents, which hold no real stock.
@@ -207,7 +207,12 @@ impl StockReader {
             on_hand,
             off_sale: None,
             settings: plan.settings.read(source, &item)?,
-            lot: self.review.lot(&source.record),
+            // An export of lots has a line for the units without one, which is no subtotal.
+            part: self
+                .review
+                .lot(&source.record)
+                .or_else(|| source.header.has_spelling("likelyQty").then_some(0)),
+            lot: None,
             item,
             alias,
             exported: None,
@@ -238,15 +243,8 @@ impl StockReader {
             Ok(false) => {}
             Err(choice) => self.require(choice),
         }
-        let blocks_expired = self.args.import.block_expired && self.expiries.has_dates();
-        match self.expiries.check(&self.source, &row) {
-            Some(_) if blocks_expired => row.off_sale = Some(OffSale::all_of(on_hand)),
-            // The file may already take the whole lot off sale.
-            Some(choice) if row.off_sale.unwrap_or_default().total() < on_hand.unsigned_abs() => {
-                self.require(choice);
-            }
-            _ if blocks_expired => _ = row.off_sale.get_or_insert_default(),
-            _ => {}
+        if on_hand > 0 {
+            row.lot = self.plan.lots.read(&mut self.source)?;
         }
         Ok(StockOutcome::Row(row))
     }

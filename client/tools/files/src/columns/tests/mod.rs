@@ -5,6 +5,7 @@ mod catalog;
 mod counts;
 mod details;
 mod languages;
+mod lots;
 mod meaning;
 mod off_sale;
 mod past_sales;

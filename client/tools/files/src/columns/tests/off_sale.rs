@@ -54,18 +54,6 @@ fn each_store_has_its_own_columns() {
 }
 
 #[test]
-fn an_expired_lot_is_refused_until_it_is_blocked() {
-    for date in ["31/01/2020", "2020-01-31", "01/2020", "2020-01", "ene-20", "31 ene 2020"] {
-        let text = format!("Tienda,Código,Lote,F. caducidad,Existencia\nC,A,L1,{date},6\nC,A,L2,07/2099,4\n");
-        check_refused(&text, &[], "pass --block-expired");
-        assert_eq!(read(&text, &["--block-expired"]), [(6, [0, 6, 0]), (4, [0; 3])]);
-        assert_eq!(read(&text, &["--ignore-column=F. caducidad"]), [(6, [0; 3]), (4, [0; 3])]);
-    }
-    let harmless = "Store,SKU,Expiry,Qty\nS1,A,2020-01-31,0\nS1,B,1899-12-30,2\n";
-    assert_eq!(check(harmless, &[], &["S1|A|0", "S1|B|2"]), "");
-}
-
-#[test]
 fn a_doubt_about_the_quantity_is_refused_with_the_flag_that_decides() {
     for (text, flag, decision) in [
         ("SKU,On hand,Counted\nA,20,17\n", "--column 'quantity=Counted'", "--column=quantity=Counted"),

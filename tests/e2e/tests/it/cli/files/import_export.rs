@@ -56,10 +56,10 @@ impl Fixture {
         self.json(&format!("import file.csv{flags}"), code).await
     }
 
-    /// The catalog's export without its last column, the baseline, which names the cluster.
+    /// The catalog's export up to the baseline, which names the cluster.
     pub async fn catalog_csv(&self) -> String {
         let (text, _) = self.run("export catalog", 0).await;
-        text.lines().flat_map(|line| [line.rsplit_once(',').unwrap().0, "\n"]).collect()
+        text.lines().flat_map(|line| [line.rsplitn(3, ',').last().unwrap(), "\n"]).collect()
     }
 
     pub async fn get(&self, path: &str) -> Value {

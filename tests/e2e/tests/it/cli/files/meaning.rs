@@ -42,9 +42,7 @@ async fn a_negative_balance_is_a_book_entry_and_no_demand() {
 async fn lots_are_added_up_and_a_row_with_a_rejected_line_writes_nothing() {
     let shop = Fixture::start().await;
     let lots = "Store,SKU,Lot,Expiry date,Qty\nS1,YOGURT,L1,2020-01-01,4\nS1,YOGURT,L2,2099-01-01,26\n";
-    assert_eq!(codes(&refusal(&shop, lots, NIGHTLY).await["causes"]), ["expired_lot"]);
-    shop.import(lots, &format!("{NIGHTLY} --block-expired"), 0).await;
-    assert_eq!(shop.get("/inventory/S1/items/YOGURT").await["sellable"], 26);
+    shop.import(lots, NIGHTLY, 0).await;
     assert_eq!(shop.on_hand("YOGURT").await, 30);
 
     for second in ["L2,many", "L1,26", ",30"] {

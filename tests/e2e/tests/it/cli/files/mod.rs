@@ -8,6 +8,7 @@ pub mod import_details;
 pub mod import_export;
 pub mod import_items;
 mod import_units;
+mod lots;
 mod meaning;
 mod off_sale;
 mod renamed_items;
