@@ -19,9 +19,9 @@ use super::run::RunLabel;
 use super::table::StockTable;
 use crate::output::row_name::RowId;
 use crate::runs::BATCH;
-use crate::runs::blocks::{self, REASONS};
+use crate::runs::blocks;
 
-/// The blocks of imports on one row, for each of the [`REASONS`].
+/// The blocks of imports on one row, for each of the [`blocks::REASONS`].
 type Imported = [Vec<(HoldId, u64)>; 2];
 
 /// The commands that make a cluster's blocks fit a file.

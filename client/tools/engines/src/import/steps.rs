@@ -151,7 +151,8 @@ impl Import<'_> {
             conversions.first().map(|it| codes::units_converted(conversions.len(), &it.item, it.unit.name())),
         );
         let is_left = |at: &usize| {
-            current.get(*at).is_some_and(|it| !it.may_be_vacant) && !table.rows[*at].lots().is_empty()
+            current.get(*at).is_some_and(|it| !it.may_be_vacant || it.counted == 0)
+                && !table.rows[*at].lots().is_empty()
         };
         let left =
             Vec::from_iter((0..table.rows.len()).filter(|_| options.mode == Mode::Create).filter(is_left));

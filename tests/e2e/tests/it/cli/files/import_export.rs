@@ -21,7 +21,11 @@ pub struct Fixture {
 
 impl Fixture {
     pub async fn start() -> Self {
-        let mut cluster = Cluster::start_with_auth(1, &[]).await;
+        Self::start_with(&[]).await
+    }
+
+    pub async fn start_with(node_flags: &[&str]) -> Self {
+        let mut cluster = Cluster::start_with_auth(1, node_flags).await;
         let http = cluster.leader_http().await;
         let dir = tempfile::tempdir().unwrap();
         let cli = Cli::new(&current_bin(), &cluster, dir.path());

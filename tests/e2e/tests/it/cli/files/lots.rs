@@ -84,3 +84,12 @@ async fn a_lot_is_delivered_checked_and_recalled() {
     );
     assert_eq!(shop.json("lot resume-sale MILK A7", 0).await[0]["lot"], "a1");
 }
+
+#[tokio::test]
+async fn an_expired_lot_is_refused_while_the_cluster_drops_lots() {
+    let shop = Fixture::start_with(&["--hold-model-version"]).await;
+    shop.write("old.csv", "SKU,Expiry,Qty\nMILK,2020-01-31,6\n");
+    assert!(shop.run("import old.csv --store S1", 2).await.1.contains("model version 11"));
+    let report = shop.import("SKU,Expiry,Qty\nMILK,2099-01-31,6\n", " --store S1", 0).await;
+    assert_eq!(codes(&report["warningDetails"]), ["lots_need_upgrade"]);
+}
