@@ -17,11 +17,11 @@ import io.holdfast.model.ItemReportQuery;
 import io.holdfast.model.LotsQuery;
 import io.holdfast.model.NewLaunch;
 import io.holdfast.model.NewLotStopSale;
-import io.holdfast.model.NewReceipt;
 import io.holdfast.model.NewSku;
 import io.holdfast.model.NewStopSale;
 import io.holdfast.model.NewTransfer;
 import io.holdfast.model.PlaceOrder;
+import io.holdfast.model.Receive;
 import io.holdfast.model.RequestShipment;
 import io.holdfast.model.SourcedLineBody;
 import io.holdfast.model.StockValueQuery;
@@ -85,8 +85,8 @@ class OffSaleTest {
   @Test
   void aRecallBlocksOneLotAndItsLabelSaysSo() {
     CLIENT.putCatalogItem(item, CatalogEntry.builder().codes(ItemCode.builder().code("5012345678900").build()).build());
-    CLIENT.receive(store, item, NewReceipt.builder().qty(4).lot("A/1").expiresOn("2099-01-31").build());
-    CLIENT.receive(store, item, NewReceipt.builder().qty(6).lot("B").expiresOn("2099-02-28").build());
+    CLIENT.receive(store, item, Receive.builder().qty(4).lot("A/1").expiresOn("2099-01-31").build());
+    CLIENT.receive(store, item, Receive.builder().qty(6).lot("B").expiresOn("2099-02-28").build());
     var early = CLIENT.lots(LotsQuery.builder().itemId(item).expiresBy("2099-01-31").build());
     assertEquals(List.of("A/1"), early.stream().map(it -> it.lot()).toList());
     assertEquals(2, CLIENT.storeLots(store).lots().size());
