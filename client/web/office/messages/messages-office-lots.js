@@ -151,6 +151,8 @@ export const text = messages({
   noOrders: { en: "There are none.", es: "No hay ninguno.", pt: "Não há nenhum." },
 
   lotOptional: { en: "Lot and expiry date (optional)", es: "Lote y vencimiento (opcional)", pt: "Lote e validade (opcional)" },
+  enter: { en: "Add a lot", es: "Agregar lote", pt: "Informar lote" },
+  otherLot: { en: "Another lot", es: "Otro lote", pt: "Outro lote" },
   badCode: {
     en: "Enter the lot's code as it is printed.",
     es: "Ingrese el código del lote tal como está impreso.",

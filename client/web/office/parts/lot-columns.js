@@ -2,6 +2,7 @@
 // Lots and their dates as text, as links and as the columns of a list.
 
 import { badge, userText } from "../../shared/components.js";
+import { h } from "../../shared/elements.js";
 import { canBeId } from "../../shared/ids.js";
 import { calendarDate } from "../../shared/locale.js";
 import { at } from "../data/client.js";
@@ -40,7 +41,7 @@ export const lotColumn = () => ({
 export const expiryColumn = () => ({
   title: text.expiry(),
   value: ({ expiresOn }) => expiresOn,
-  show: ({ expiresOn }) => (expiresOn ? calendarDate(expiresOn) : "–"),
+  show: ({ expiresOn }) => (expiresOn ? h("time", { datetime: expiresOn }, calendarDate(expiresOn)) : "–"),
 });
 
 /** @type {(item: string) => Column<{ storeId: string }>} It leads to the item's balance, where its blocks are. */

@@ -53,7 +53,7 @@ function newEntry(row, earlier) {
   Object.assign(damaged.control, { name: "damaged", required: false });
   const cost = !row.lines[0].fromStoreId && seesCosts() ? invoiceCostInput(row.itemId) : undefined;
   // Goods from another store bring their lots.
-  const lot = row.lines[0].fromStoreId ? undefined : lotFields();
+  const lot = row.lines[0].fromStoreId ? undefined : lotFields([], lots.enter());
   const typed = earlier?.find(({ itemId }) => itemId === row.itemId);
   if (typed && fingerprint(typed.lines) === fingerprint(row.lines)) {
     arrived.control.value = typed.arrived.control.value;

@@ -108,6 +108,11 @@ function totals(stays, isRecalled) {
 /** @type {(trace: LotTrace, stays: Stay[]) => Promise<HTMLElement>} */
 function stayList({ itemId, lot, stopSale }, stays) {
   const isToCheck = (/** @type {Stay} */ { blockedQty }) => Boolean(stopSale) && blockedQty > 0;
+  /** @type {(title: string, name: keyof Stay & `${string}Qty`) => import("../../parts/table.js").Column<Stay>} */
+  const flowColumn = (title, name) => ({
+    ...quantityColumn(title, (/** @type {Stay} */ stay) => stay[name]),
+    isHidden: !stays.some((stay) => stay[name] > 0),
+  });
   return listCard({
     name: "lot-stores",
     title: text.whereItWent(),
@@ -125,15 +130,18 @@ function stayList({ itemId, lot, stopSale }, stays) {
       expiryColumn(),
       {
         ...timeColumn(text.arrived(), (/** @type {Stay} */ { from }) => from),
-        show: ({ from, reference }) => [dateTime(from), reference ? h("small", { class: "o-below" }, userText(reference)) : null],
+        show: ({ from, reference }) => [
+          h("time", { datetime: from }, dateTime(from)),
+          reference ? h("small", { class: "o-below" }, userText(reference)) : null,
+        ],
       },
       { title: common.reference(), value: ({ reference }) => reference, isHidden: true },
       { ...timeColumn(text.goneBy(), (/** @type {Stay} */ { until }) => until), isHidden: !stays.some(({ until }) => until) },
       quantityColumn(goods.received(), (/** @type {Stay} */ stay) => stay.receivedQty),
-      quantityColumn(text.fromStores(), (/** @type {Stay} */ stay) => stay.transferredInQty),
-      quantityColumn(text.toStores(), (/** @type {Stay} */ stay) => stay.transferredOutQty),
-      quantityColumn(text.sold(), (/** @type {Stay} */ stay) => stay.soldQty),
-      quantityColumn(text.writtenOff(), (/** @type {Stay} */ stay) => stay.writtenOffQty),
+      flowColumn(text.fromStores(), "transferredInQty"),
+      flowColumn(text.toStores(), "transferredOutQty"),
+      flowColumn(text.sold(), "soldQty"),
+      flowColumn(text.writtenOff(), "writtenOffQty"),
       ...leftColumns(),
     ],
   });

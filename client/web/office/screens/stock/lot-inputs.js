@@ -33,7 +33,7 @@ export function lotCodeInput(known, attributes = {}) {
 }
 
 /** @param {StoreLot[]} known The code of one of them fills in its date. */
-function codeAndDate(known) {
+function codeAndDate(known, label = text.lot()) {
   const code = lotCodeInput(known);
   const date = input("expires-on", { type: "date" });
   let suggested = "";
@@ -47,13 +47,13 @@ function codeAndDate(known) {
     if (date.validity.badInput || date.value !== validDay(date.value)) throw new InputError(text.badDate(), date);
     return { lot: code.read(), expiresOn: optional(date) };
   }
-  return { fields: [field(text.lot(), code.element), field(text.expiry(), date)], controls: [code.control, date], read };
+  return { fields: [field(label, code.element), field(text.expiry(), date)], controls: [code.control, date], read };
 }
 
 /** @param {StoreLot[]} known The lots that the store may have. */
-export function lotFields(known = []) {
+export function lotFields(known = [], summary = text.lotOptional()) {
   const { fields, controls, read } = codeAndDate(known);
-  const element = h("details", { open: known.length > 0 }, h("summary", {}, text.lotOptional()), h("div", { class: "o-pair" }, fields));
+  const element = h("details", { open: known.length > 0 }, h("summary", {}, summary), h("div", { class: "o-pair" }, fields));
   return { element, controls, read };
 }
 
@@ -70,7 +70,7 @@ export function lotCounts(item, known) {
     return qty;
   }
   const rows = known.slice(-MOST_COUNTED_LOTS).map((lot) => ({ lot, qty: countInput(lotText(lot)) }));
-  const other = codeAndDate([]);
+  const other = codeAndDate([], known.length > 0 ? text.otherLot() : text.lot());
   const otherQty = countInput(common.quantity());
   /** @param {number} counted */
   function read(counted) {

@@ -1,4 +1,7 @@
-//! A recall or a shortage affects some units of an order, and the forms propose only those.
+//! A recall or a shortage affects some units of an order, and the forms propose only those. A recall of a lot leaves the other
+//! lots on sale.
+
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, put, row};
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Office};
@@ -86,4 +89,117 @@ async fn move_the_missing_unit(desk: &Desk, admin: &Http) {
     desk.save("was moved").await;
     let lines = json!([{"storeId": "S1", "reserved": 4}, {"storeId": "S2", "reserved": 1}]);
     assert_fields(&admin.get(&order).await.body, json!({"lines": lines}));
+}
+
+fn in_days(days: i64) -> String {
+    let today = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() / 86_400;
+    holdfast_api::time::date(today.cast_signed() + days)
+}
+
+#[tokio::test]
+async fn a_lot_is_received_listed_by_its_date_and_recalled() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let admin = cluster.leader_http().await;
+    let office = Office::start(&cluster, &[]).await;
+    let Some(desk) = Desk::start(&office.url("")).await else { return };
+    stock_a_dairy(&admin).await;
+    desk.open("/stores/York/items/YOG").await;
+    desk.sign_in(ADMIN_KEY).await;
+    desk.act("receive").await;
+    desk.fill("[name=qty]", "6").await;
+    desk.fill("[name=lot]", "L2701").await;
+    desk.inspect("receive-lot").await;
+    desk.save("").await;
+    desk.sees("[data-list=history] tbody", "Lot L2701, expiry").await;
+
+    desk.open("/").await;
+    desk.click(".o-tiles a", "Expiring").await;
+    desk.sees(".o-figures", "57.60 EUR").await;
+    desk.inspect("expiring").await;
+    let rows = desk.download("expiring").await;
+    assert_eq!(rows[1][..7], ["MILK", "Whole milk 1 l", "", "York", "M0412", &in_days(2), ""]);
+    desk.choose("days", "Within 30 days").await;
+    desk.sees("[data-list=expiring] tbody", "L2702").await;
+
+    recall_a_lot(&desk, &admin).await;
+    check_the_dates(&desk, &admin).await;
+
+    let key = json!({"name": "manager", "roles": ["read"], "stores": ["York"]});
+    desk.click(".o-viewer", "").await;
+    desk.act("sign-out").await;
+    desk.sign_in(admin.post("/keys", key).await.expect(201).body["secret"].as_str().unwrap()).await;
+    desk.open("/items?view=expiring&days=30").await;
+    desk.sees("[data-list=expiring] tbody", "M0412").await;
+    assert_eq!(desk.count("[data-list=expiring] tbody tr").await, 1);
+    cluster.audit().await;
+}
+
+async fn stock_a_dairy(admin: &Http) {
+    for (item, name, cost) in [("YOG", "Greek yoghurt 500 g", 120), ("MILK", "Whole milk 1 l", 80)] {
+        let entry = json!({"name": name, "cost": {"amountMinor": cost, "currency": "EUR"}});
+        put(admin, &format!("/catalog/{item}"), entry).await;
+    }
+    for (store, item) in [("Leeds", "YOG"), ("York", "YOG"), ("York", "MILK")] {
+        create(admin, store, item, 0).await;
+    }
+    for (row, qty, lot, days) in [
+        ("Leeds/items/YOG", 24, "L2701", 5),
+        ("Leeds/items/YOG", 24, "L2702", 20),
+        ("York/items/YOG", 12, "L2701", 5),
+        ("York/items/MILK", 18, "M0412", 2),
+    ] {
+        let receipt = json!({"qty": qty, "lot": lot, "expiresOn": in_days(days), "reference": format!("DN-{qty}{days}")});
+        admin.post(&format!("/inventory/{row}/receive"), receipt).await.expect(200);
+    }
+    admin.post("/inventory/Leeds/items/YOG/sale", json!({"qty": 4})).await.expect(200);
+    let mut order = deferred(&[line("Leeds", "YOG", 2)]);
+    order["reference"] = json!("WEB-1042");
+    let order = paid_order(admin, order).await;
+    admin.post(&format!("{order}/fulfillments"), json!({"fulfillmentId": "f"})).await.expect(200);
+}
+
+async fn recall_a_lot(desk: &Desk, admin: &Http) {
+    desk.open("/items/YOG").await;
+    desk.act("recall-lot").await;
+    desk.fill("[name=lot]", "L27O1").await;
+    desk.fill("[name=reason]", "Supplier's recall 2027-014").await;
+    desk.click(".o-form [type=submit]", "").await;
+    desk.sees(".o-status", "No store has recorded the lot “L27O1”").await;
+    desk.fill("[name=lot]", "L2701").await;
+    desk.save("recalled in every store").await;
+    desk.sees("[data-list=shipped-orders] tbody", "WEB-1042").await;
+    assert_eq!(desk.count("[data-list=lot-stores] .tag[data-state=warn]").await, 2);
+    assert_fields(&row(admin, "Leeds", "YOG").await, json!({"blocked": 24, "sellable": 18}));
+
+    desk.open("/").await;
+    desk.click(".o-tiles a", "Recalls to check").await;
+    desk.click("[data-list=recalls] tbody tr:last-child a", "Greek yoghurt").await;
+    desk.act("write-off-block").await;
+    desk.save("").await;
+    desk.open("/items?view=recalls").await;
+    desk.sees("[data-list=recalls] td.number", "1").await;
+    desk.follow("L2701").await;
+    desk.sees("[data-list=lot-stores]", "Yet to check").await;
+    desk.inspect("lot").await;
+    desk.act("end-recall").await;
+    desk.save("has ended").await;
+    desk.sees("[data-action=recall-lot]", "").await;
+}
+
+/// Also takes the lot that is left off sale, by a minimum shelf life.
+async fn check_the_dates(desk: &Desk, admin: &Http) {
+    desk.open("/stores/Leeds/items/YOG").await;
+    desk.act("count").await;
+    desk.fill("[name=qty]", "42").await;
+    desk.click("summary", "Count by lot").await;
+    desk.fill("[name=lot-qty][aria-label*=L2702]", "42").await;
+    desk.inspect("count-by-lot").await;
+    desk.save("").await;
+    desk.open("/items/YOG").await;
+    desk.act("edit").await;
+    desk.fill("[name=min-shelf-life]", "30").await;
+    desk.save("").await;
+    desk.sees("[data-list=lots] tbody", "Too near its date").await;
+    let lots = admin.get("/stores/Leeds/lots").await.body;
+    assert_fields(&lots, json!({"lots": [{"lot": "L2702", "maxQty": 42}]}));
 }
