@@ -24,8 +24,8 @@ use crate::op::{Op, OpResponse};
 
 pub use agents::{Act, AgentEvent, Balances, FinalRow, FinalStore, TillEvent};
 pub use probes::{
-    IsolatedFault, LAUNCH_ITEM, LAUNCH_LIMIT, LaunchAttempt, LaunchResult, Probe, ProbeWrite, SyncRead,
-    TransferAttempt, launch_owner,
+    GOOD_LOT, IsolatedFault, LAUNCH_ITEM, LAUNCH_LIMIT, LOT_DEPOT, LOT_STORE, LaunchAttempt, LaunchResult,
+    LotEvent, Probe, ProbeWrite, SyncRead, TransferAttempt, launch_owner,
 };
 
 /// The format version. Increment it when a reader of the previous version would misread the file.
@@ -141,6 +141,8 @@ pub enum Event {
     Agent(AgentEvent),
     /// A bot's attempt on the launch has ended.
     Launch(LaunchAttempt),
+    /// Something happened in the workload on lots.
+    Lots(LotEvent),
 }
 
 /// The writer of a history file, shared by all clients and the nemesis.

@@ -3,8 +3,9 @@
 //!
 //! `wire` and `web` talk to the nodes, and `clients` and `consumer` generate the workload. `site` and `namespaces` run the
 //! cluster and its network, and `faults` and `damage` inject the faults. `check` sees only the history and the ledger, so it can be
-//! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service, and
-//! bots on a launch. `deferred` adds deferred orders, blocks, store-scoped clients and a web shop with its payment provider.
+//! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service,
+//! bots on a launch, and lots that the leader must block. `deferred` adds deferred orders, blocks, store-scoped clients and a web shop
+//! with its payment provider.
 //! `agents` adds store agents, with tills and faults of their own.
 //! `conditions` draws the slow disks, slow links and wrong clocks of a whole round, and `doctor` checks that faults are diagnosed.
 

@@ -23,7 +23,7 @@ use crate::deferred::{DeferredClients, Workload, shop};
 use crate::faults::{Fault, FaultCounts, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
-use crate::probes::Probes;
+use crate::probes::{Probes, record_lot_lists};
 use crate::site::{ClusterSetup, Environment, MEMBERS, RECOVERY_TIMEOUT, TestCluster};
 use crate::web::ApiClient;
 
@@ -139,6 +139,10 @@ pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<
         Ok(()) => settle(&api, readers, &history, dir).await,
         Err(why) => Err(why),
     };
+    let settled = match settled {
+        Ok(()) if plan.nodes_from.is_none() => record_lot_lists(&api, &history).await,
+        other => other,
+    };
     history.flush();
     let verdict = match settled {
         Ok(()) => check_round(dir, &cluster, plan, outcome).await,
@@ -183,6 +187,9 @@ async fn check_round(
     }
     if outcome.report.launch_refusals == 0 && plan.requires_coverage() {
         outcome.report.violation("coverage", "no bot reached the launch's limit");
+    }
+    if outcome.report.lot_blocks == 0 && plan.requires_coverage() {
+        outcome.report.violation("coverage", "the leader blocked no lot");
     }
     for node in 0..MEMBERS {
         let output = cluster.output(node);

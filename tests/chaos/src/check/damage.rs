@@ -42,6 +42,7 @@ pub fn check(events: &[Event], report: &mut Report) {
             | Event::Deferred(_)
             | Event::Shop(_)
             | Event::Launch(_)
+            | Event::Lots(_)
             | Event::Agent(_) => {}
         }
     }

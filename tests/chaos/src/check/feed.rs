@@ -64,6 +64,7 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
             | Event::Deferred(_)
             | Event::Shop(_)
             | Event::Launch(_)
+            | Event::Lots(_)
             | Event::Agent(_) => {}
         }
     }

@@ -78,7 +78,11 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     let mut effects = Effects::default();
     let mut rest = ledger;
     while let Some(first) = rest.first() {
-        if deferred::wire::owns(first) || agents::owns(first) || super::launch::owns(first) {
+        if deferred::wire::owns(first)
+            || agents::owns(first)
+            || super::launch::owns(first)
+            || super::lots::owns(first)
+        {
             rest = &rest[1..];
             continue;
         }

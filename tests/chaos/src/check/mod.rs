@@ -9,6 +9,7 @@ mod feed;
 mod launch;
 mod ledger;
 mod linear;
+mod lots;
 mod outage;
 mod probes;
 mod reads;
@@ -148,6 +149,8 @@ pub struct Report {
     pub sync_reads: usize,
     /// Reservations that a launch's limit refused.
     pub launch_refusals: usize,
+    /// Blocks that the leader created for an arrival of an expired or recalled lot.
+    pub lot_blocks: usize,
     /// The outage that each availability probe saw during each fault that was injected with no other fault active.
     pub outages: Vec<Outage>,
     /// The coverage cases that the deferred-order workload reached.
@@ -178,7 +181,7 @@ impl fmt::Display for Report {
         write!(
             f,
             "{} completed, {} unknown, {} rejected; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered; \
-             {} probe writes, {} sync reads, {} refusals by the launch",
+             {} probe writes, {} sync reads, {} refusals by the launch, {} blocks of lots",
             self.completed,
             self.unknown,
             self.rejected,
@@ -189,7 +192,8 @@ impl fmt::Display for Report {
             self.delivered,
             self.probe_writes,
             self.sync_reads,
-            self.launch_refusals
+            self.launch_refusals,
+            self.lot_blocks
         )
     }
 }
@@ -211,6 +215,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     deferred::check(events, ledger, &mut report);
     agents::check(events, ledger, &mut report);
     launch::check(events, ledger, &mut report);
+    lots::check(events, ledger, &mut report);
     outage::check(events, &mut report);
     transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
@@ -262,6 +267,7 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
             | Event::Deferred(_)
             | Event::Shop(_)
             | Event::Launch(_)
+            | Event::Lots(_)
             | Event::Agent(_) => {}
         }
     }

@@ -141,3 +141,25 @@ pub enum LaunchResult {
     /// It got this other refusal.
     Invalid(String),
 }
+
+/// The store in which every lot that arrives is expired or gets recalled, except [`GOOD_LOT`].
+pub const LOT_STORE: &str = "lots-store";
+/// The store that ships lots there before they are recalled.
+pub const LOT_DEPOT: &str = "lots-depot";
+/// The lot that must stay on sale.
+pub const GOOD_LOT: &str = "GOOD";
+
+/// What the ledger does not show about the workload on lots.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LotEvent {
+    /// This request still had no final response after the cluster had recovered.
+    Stalled(String),
+    /// A node has listed the lots of [`LOT_STORE`] at the end of the round.
+    Listed {
+        /// The index of the node.
+        node: usize,
+        /// The response's `lots`.
+        lots: serde_json::Value,
+    },
+}

@@ -3,6 +3,7 @@
 //! nodes and the links between them.
 
 mod launch;
+mod lots;
 mod progress;
 mod traffic;
 
@@ -22,6 +23,7 @@ use crate::site::TestCluster;
 use crate::write;
 use traffic::{FIRST_NUMBER, Target, Traffic};
 
+pub use lots::record_lists as record_lot_lists;
 pub use progress::{MAX_WAIT, Progress};
 
 /// The opening stock of a probe's row: more than a round can order.
@@ -90,6 +92,9 @@ impl Probes {
         tasks.spawn(traffic.clone().read_view(sync.address.clone()));
         for bot in (0..launch::BOTS).filter(|_| has_launch) {
             tasks.spawn(launch::run(traffic.clone(), cluster.api.clone(), bot));
+        }
+        for receiver in (0..lots::RECEIVERS).filter(|_| nodes_from.is_none()) {
+            tasks.spawn(lots::run(traffic.clone(), cluster.api.clone(), receiver));
         }
 
         let stuck = traffic.progress.await_all(time_limit).await;

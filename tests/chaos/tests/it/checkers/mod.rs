@@ -4,6 +4,7 @@ mod agents;
 mod conditions;
 mod deferred;
 mod launch;
+mod lots;
 mod probes;
 mod shop;
 mod story;
