@@ -20,7 +20,7 @@ pub const fn utc(time: i64) -> UtcMillis {
 pub struct Centre {
     pub inventory: Inventory,
     pub now: i64,
-    ledger: Vec<Record>,
+    pub ledger: Vec<Record>,
     history: History,
     records_read: usize,
     records_ranked: usize,
@@ -64,7 +64,7 @@ impl Centre {
             let lookup = query.run(|seq| self.ledger.get(seq.0 as usize - 1).cloned().ok_or(seq));
             command.attach_lookup(lookup.expect("only committed records are read"));
         }
-        let needs_key = matches!(command.plain(), Command::ReceiveTransfer { .. });
+        let needs_key = matches!(command.plain(), Command::ReceiveTransfer { .. } | Command::Unblock { .. });
         let key = needs_key.then(|| Key::new("receive", None, &self.new_id().to_string(), 0));
         let requests = vec![Request { command, key, actor: None }];
         let entry =

@@ -4,6 +4,7 @@
 mod centre;
 mod chain;
 mod count_tables;
+mod dates;
 mod four_signs;
 mod outcome;
 mod plot;
@@ -58,7 +59,7 @@ struct Cli {
 /// The name of a generated part of the page, and what makes it.
 type Section = (&'static str, fn(&mut Study) -> String);
 
-const SECTIONS: [Section; 12] = [
+const SECTIONS: [Section; 13] = [
     ("summary", tables::summary),
     ("baselines", tables::stronger_baselines),
     ("groups", |study| tables::worlds(study, true)),
@@ -71,6 +72,7 @@ const SECTIONS: [Section; 12] = [
     ("signs", count_tables::signs),
     ("mistakes", count_tables::mistakes),
     ("list-picks", count_tables::short_picks),
+    ("dates", dates::dates),
 ];
 
 fn main() -> io::Result<()> {

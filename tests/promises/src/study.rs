@@ -12,7 +12,7 @@ use crate::policy::{Counts, Policy};
 use crate::scenario::Scenario;
 
 pub struct Study {
-    seeds: Range<u64>,
+    pub seeds: Range<u64>,
     /// The set-ups in the tables of counts.
     pub setups: Vec<(&'static str, Scenario)>,
     /// A directory that keeps the set-ups' results under all rankings but the count list.

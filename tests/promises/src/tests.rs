@@ -171,3 +171,11 @@ fn better_informed_rankings_leave_fewer_wrong_units() {
         .map(|counts| simulate(scenario, 1, &events, Policy::counting(counts)).accuracy.wrong);
     assert!(wrong[0] < wrong[1] && wrong[1] < wrong[2], "{wrong:?}");
 }
+
+#[test]
+fn the_date_list_beats_rotation_and_a_recall_leaves_nothing_on_sale() {
+    let range = crate::dates::Range { dated_rows: 40, daily_checks: 1, lives: (14.0, 60.0), days: 90 };
+    let [listed, rotated] = [true, false].map(|follows_list| crate::dates::simulate(range, 1, follows_list));
+    assert!(listed.expired_unit_days * 2 < rotated.expired_unit_days, "{listed:?} {rotated:?}");
+    assert!(listed.escaped == 0 && 0 < listed.blocked && listed.blocked < listed.stock, "{listed:?}");
+}

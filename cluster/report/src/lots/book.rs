@@ -60,10 +60,18 @@ pub(super) fn decode<T: DeserializeOwned + Default>(bytes: &[u8]) -> T {
     }
 }
 
+/// How far back the book has followed an item's rows.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct Start {
+    /// Movements that were recorded before this time have no marks.
+    since: UtcMillis,
+    /// When the first lot was recorded, as long as the rows can be derived again from an earlier time.
+    pub first_lot_at: Option<UtcMillis>,
+}
+
 #[derive(Default)]
 pub(super) struct Item {
-    /// While a late report can make the book read further back: when the first lot was recorded, and from when it has read.
-    pub start: Option<(UtcMillis, UtcMillis)>,
+    pub start: Start,
     pub rows: BTreeMap<StoreId, Row>,
     /// The stores whose histories have a transfer.
     routes: HashMap<TransferId, Vec<StoreId>>,
@@ -127,9 +135,13 @@ impl LotBook {
             return;
         }
         let now = movement.at_utc;
-        self.items
-            .entry(movement.item.clone())
-            .or_insert_with(|| Item { start: Some((now, now)), ..Item::default() });
+        let start = Start { since: now, first_lot_at: Some(now) };
+        let item =
+            self.items.entry(movement.item.clone()).or_insert_with(|| Item { start, ..Item::default() });
+        if !item.rows.contains_key(&movement.store) {
+            let since = item.start.since.max(UtcMillis(now.0 - WINDOW_DAYS * DAY_MS));
+            self.apply_again(recorded_since(since, movement, lookup), lookup);
+        }
         for other in note.iter().flat_map(|note| &note.other_rows).filter_map(|seq| lookup.movement(*seq)) {
             if !self.items[&movement.item].rows.contains_key(&other.store) {
                 self.follow(&other);
@@ -301,18 +313,18 @@ impl LotBook {
     fn read_back(&mut self, id: &ItemId, at: UtcMillis, now: UtcMillis, lookup: &impl Lookup) {
         let item = self.items.get_mut(id).expect("the item has lots");
         let earliest = now.0 - WINDOW_DAYS * DAY_MS;
-        item.start = item.start.filter(|(first, since)| first.0 > earliest && since.0 > earliest);
-        let Some((first, _)) = item.start.filter(|(_, since)| at < *since) else { return };
+        let Start { since, first_lot_at } = item.start;
+        if at >= since || since.min(first_lot_at.unwrap_or_default()).0 <= earliest {
+            return;
+        }
         // Going twice as far bounds how often reports that are ever later can cause this.
         let since = UtcMillis(at.0.saturating_sub(now.0 - at.0).max(earliest));
         let mut movements = Vec::new();
         for last in item.rows.values().filter_map(|row| lookup.movement(row.head.last_seq)) {
-            movements.extend(
-                row_chain::before(&last, lookup).take_while(|it| it.at_utc >= since && it.item == *id),
-            );
+            movements.extend(recorded_since(since, &last, lookup));
             movements.push(last);
         }
-        *item = Item { start: Some((first, since)), ..Item::default() };
+        *item = Item { start: Start { since, first_lot_at }, ..Item::default() };
         self.apply_again(movements, lookup);
     }
 
@@ -335,7 +347,7 @@ impl LotBook {
             .map(|it| Cargo { lot: it.lot.clone(), likely: it.likely, max: it.max })
             .collect();
         self.edit(&departed.item, store, now, |history, _| history.blocks.clear());
-        self.items.get_mut(&arrived.item).expect("the item has lots").start = None;
+        self.items.get_mut(&arrived.item).expect("the item has lots").start.first_lot_at = None;
         self.edit(&arrived.item, store, now, |history, needs| {
             // The old row's records are not carried over a trim, so this row must be before any.
             *needs = Some(Seq(0));
@@ -378,6 +390,11 @@ fn merged_from(movement: &Movement) -> Option<Seq> {
     })
 }
 
+/// The movements of a row before `last` that were recorded from `since` on, newest first.
+fn recorded_since(since: UtcMillis, last: &Movement, lookup: &impl Lookup) -> Vec<Movement> {
+    row_chain::before(last, lookup).take_while(|it| it.at_utc >= since && it.item == last.item).collect()
+}
+
 fn positioned(movement: &Movement, changes: Changes<'_>) -> Vec<(Position, i64)> {
     changes
         .iter()
@@ -400,9 +417,7 @@ fn on_hand_before(
     };
     let mut on_hand = last.on_hand() - later(changes);
     if newest_earlier >= Some(position) {
-        let earlier = Vec::from_iter(
-            row_chain::before(last, lookup).take_while(|it| it.at_utc >= position.0 && it.item == last.item),
-        );
+        let earlier = recorded_since(position.0, last, lookup);
         *needs = earlier.last().map(|oldest| oldest.seq).into_iter().chain(*needs).min();
         let mut poster = Poster::default();
         for movement in earlier.iter().rev() {

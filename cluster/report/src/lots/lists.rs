@@ -68,7 +68,7 @@ impl Listing {
         portions.into_iter().map(listed).collect()
     }
 
-    /// The share of the row's stock, weighted by its units and urgency, that a check today would probably find at or near its date.
+    /// The units that a check today would probably find at or past their date. Those with days to spare count for less.
     fn urgency(&self, now: UtcMillis) -> f64 {
         let RowLots { shelf, blocks, .. } = &self.row;
         let days_unchecked = shelf.checked_at.map_or(i64::MAX, |at| (now.0 - at.0 + DAY_MS / 2) / DAY_MS);
@@ -127,7 +127,7 @@ impl Listing {
             lots: it.lots(None, None),
         };
         let mut tasks = Vec::from_iter(rows.iter().flat_map(|it| it.tasks(inventory)));
-        tasks.sort_by_key(|(cause, _)| *cause != LotCause::Recalled);
+        tasks.sort_by_key(|(cause, task)| (*cause != LotCause::Recalled, std::cmp::Reverse(task.qty)));
         DateList {
             store_id: store,
             today,

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use holdfast_model::{Action, ItemId, LetterBody, LotCode, Movement, RowKey, Seq, StoreId, UtcMillis, codec};
 use serde::{Deserialize, Serialize};
 
-use super::book::{Head, LotBook, decode};
+use super::book::{Head, LotBook, Start, decode};
 use super::history::History;
 use super::shelf::Portion;
 use crate::{Lookup, row_chain};
@@ -35,7 +35,7 @@ pub struct Stay {
 
 #[derive(Serialize, Deserialize)]
 enum Saved {
-    Start(ItemId, Option<(UtcMillis, UtcMillis)>),
+    Start(ItemId, Start),
     Head(ItemId, StoreId, Head),
     Parts(ItemId, StoreId, LetterBody, LetterBody),
 }
@@ -160,7 +160,7 @@ impl LotBook {
     ) {
         self.follow(movement);
         let Ok(Carried::V1(carried)) = codec::decode(figures) else { return };
-        self.items.get_mut(&movement.item).expect("the item has lots").start = None;
+        self.items.get_mut(&movement.item).expect("the item has lots").start.first_lot_at = None;
         self.edit(&movement.item, &movement.store, movement.at_utc, |history, needs| {
             (*history, *needs) = (carried, Some(as_of.next()));
         });

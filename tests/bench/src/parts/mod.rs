@@ -45,6 +45,8 @@ pub enum Part {
     Refusal,
     /// The CPU time of one store's count list, at ten times the stores and on day 90 against day 7
     CountList,
+    /// The CPU time of one store's lots and date list, at ten times the stores and ten times the age
+    Lots,
     /// The CPU time of an old month's report, and a close of 300 and 3,000 stores during checkouts
     Books,
     /// Many holds that expire at the same moment
@@ -90,6 +92,7 @@ impl Part {
             Self::Read | Self::Order | Self::Expiry | Self::Baseline => 2 * ROUNDS,
             Self::Sdks
             | Self::CountList
+            | Self::Lots
             | Self::Books
             | Self::Threads
             | Self::Batch
@@ -121,6 +124,7 @@ impl Part {
             Self::Order => requests::order::measure(config).await,
             Self::Sdks => requests::sdks::measure(config).await,
             Self::Refusal => requests::refusal::measure(config).await,
+            Self::Lots => requests::lots::measure(config).await,
             Self::CountList => requests::count_list::measure(config).await,
             Self::Books => requests::books::measure(config).await,
             Self::Expiry => expiry::measure(config).await,

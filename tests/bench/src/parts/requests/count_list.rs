@@ -50,7 +50,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
     Ok(figures)
 }
 
-fn command((store, item): (usize, i64), mut fields: Value) -> Value {
+pub fn command((store, item): (usize, i64), mut fields: Value) -> Value {
     (fields["storeId"], fields["itemId"]) = (format!("shop-{store}").into(), format!("item-{item}").into());
     fields
 }

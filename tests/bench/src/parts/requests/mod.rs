@@ -5,6 +5,7 @@ pub mod batch;
 pub mod books;
 pub mod budget;
 pub mod count_list;
+pub mod lots;
 pub mod order;
 pub mod read;
 pub mod refusal;

@@ -2,6 +2,7 @@
 
 mod clocks;
 mod closing;
+mod lots;
 mod past;
 
 use holdfast_kit::compat::current_bin;

@@ -67,6 +67,7 @@ const VARYING: &[&str] = &[
     "snapshotSizeBytes",
     "term",
     "timestamp",
+    "today",
     "usesSince",
 ];
 
