@@ -61,7 +61,7 @@ fn is_among(list: &str, word: &str) -> bool {
 /// Fails if the text is no date, or needs an order that is unknown.
 pub fn parse_expiry(text: &str, is_day_first: Option<bool>) -> Result<Option<i32>, ExpiryError> {
     let text = text.trim();
-    if is_blank(text) || text.chars().all(|c| c == '0' || c.is_ascii_punctuation() || c == ' ') {
+    if is_blank(text) || text.chars().all(|c| "0/-.: ".contains(c)) {
         return Ok(None);
     }
     // `31. 1. 2027` and `01 / 2027` have spaces beside their separators.
