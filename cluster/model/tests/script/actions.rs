@@ -107,6 +107,7 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.blind = args.parse("blind")?.unwrap_or(false);
     options.item_details = super::trading::item_details(args)?.map(Box::new);
     options.item_patch = super::trading::item_patch(args)?.map(Box::new);
+    options.lots = super::trading::lots(args)?.map(Box::new);
     Ok(options)
 }
 

@@ -1,11 +1,11 @@
-//! The script commands for stores' records, stop-sales, launches, transfer requests, periods and the details of catalog entries.
+//! The script commands for stores' records, stop-sales, lots, launches, transfer requests, periods and the details of catalog entries.
 
 use std::error::Error;
 use std::str::FromStr;
 
 use holdfast_model::{
-    Action, Amount, Command, Cost, Inventory, ItemDetails, ItemPatch, PeriodAction, PeriodBounds, PeriodStep,
-    RerouteSearches, StoreChange, UtcMillis,
+    Action, Amount, Command, Cost, Inventory, ItemDetails, ItemPatch, Lot, PeriodAction, PeriodBounds,
+    PeriodStep, RerouteSearches, StatedLots, StoreChange, UtcMillis,
 };
 
 use super::args::{Args, Failure, number};
@@ -29,6 +29,13 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         "stop_sale" | "resume_sale" => Action::SetStopSale {
             item: args.word("an item")?.parse()?,
             reason: (name == "stop_sale").then(|| "recall".parse()).transpose()?,
+        },
+        "recall" | "end_recall" => Action::SetLotStopSale {
+            item: args.word("an item")?.parse()?,
+            code: args.word("a lot")?.parse()?,
+            reason: (name == "recall")
+                .then(|| args.take("reason").as_deref().unwrap_or("recall").parse())
+                .transpose()?,
         },
         "launch" => Action::SetLaunch {
             item: args.word("an item")?.parse()?,
@@ -80,6 +87,18 @@ pub fn item_details(args: &mut Args) -> Result<Option<ItemDetails>, Failure> {
     Ok((details != ItemDetails::default()).then_some(details))
 }
 
+/// Consumes every `lot=CODE@DAY*QTY`, in which each part is optional. Day 0 is 1 January 1970.
+pub fn lots(args: &mut Args) -> Result<Option<StatedLots>, Failure> {
+    let mut stated = StatedLots::default();
+    for text in args.all::<String>("lot")? {
+        let (lot, qty) = text.split_once('*').unwrap_or((&text, "0"));
+        let (code, day) = lot.split_once('@').map_or((lot, None), |(code, day)| (code, Some(day)));
+        let lot = Lot { code: code.parse().ok(), expires_on: day.map(str::parse).transpose()? };
+        stated.lots.push((lot, number(qty)?));
+    }
+    Ok((!stated.lots.is_empty()).then_some(stated))
+}
+
 /// `keeps=name,codes,parts` makes a put a patch.
 pub fn item_patch(args: &mut Args) -> Result<Option<ItemPatch>, Failure> {
     let Some(kept) = args.take("keeps") else { return Ok(None) };
@@ -124,6 +143,19 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<S
             vec![Vec::from_iter(costs).join(", ")]
         }
         "stopped_items" => inventory.stopped_items().iter().map(ToString::to_string).collect(),
+        "recalls" => Vec::from_iter(inventory.stopped_lots().iter().filter_map(|it| {
+            Some(format!(
+                "{} {} since {}: {}",
+                it.item.as_ref()?,
+                it.code.as_ref()?,
+                it.since.0,
+                it.reason.as_ref()?
+            ))
+        })),
+        "has_lots" => {
+            let has_dates = inventory.has_had_expiry(&args.word("an item")?.parse()?);
+            vec![format!("any lots: {}, dates of the item: {has_dates}", inventory.has_lots())]
+        }
         "counted" => {
             let item = args.word("an item")?.parse()?;
             let mut text = format!("{item}: owners {}", inventory.launch_owners(&item));

@@ -1,6 +1,8 @@
 //! Formats the tagged fields of orders and movements.
 
-use holdfast_model::{Movement, MovementKind, Record, RowKey, TaggedMovement, TaggedOrder};
+use holdfast_model::{
+    LotNote, Movement, MovementKind, NotePurpose, Record, RowKey, TaggedMovement, TaggedOrder,
+};
 
 use super::{Show, if_some, joined, show_kind};
 
@@ -65,8 +67,24 @@ impl Show for TaggedMovement {
             flag("ends kit", self.ends_kit),
             if_some("staff", self.staff.as_ref()),
             if_some("reporter", self.reporter.map(holdfast_model::Reporter::name)),
+            self.lots.as_deref().map_or_default(Show::show),
         ];
         joined(parts, ", ")
+    }
+}
+
+impl Show for LotNote {
+    fn show(&self) -> String {
+        let purpose = self.purpose.as_ref().map(|purpose| match purpose {
+            NotePurpose::Paired { event, .. } => {
+                joined(["paired".to_owned(), if_some("event", event.as_ref())], " ")
+            }
+            NotePurpose::Void { event, is_voided: true } => format!("withdraws the lots of {event}"),
+            NotePurpose::Void { event, .. } => format!("restores the lots of {event}"),
+            NotePurpose::Carried { as_of, .. } => format!("lots as of {}", as_of.show()),
+        });
+        let lots = self.lots.iter().map(|(lot, qty)| format!("{qty} of {lot}"));
+        joined(lots.chain(self.is_expired.then(|| "expired".to_owned())).chain(purpose), ", ")
     }
 }
 
