@@ -7,6 +7,7 @@
 mod archive;
 pub(crate) mod explanation;
 mod guards;
+mod lots;
 mod perform;
 mod receipt_notices;
 mod retention;

@@ -117,6 +117,10 @@ fn options_bytes(Qualified { options, scope, .. }: &Qualified) -> usize {
         listed += patch.added_codes.len() + patch.removed_codes.len();
         listed += patch.unquantified_codes.len() + patch.removed_attributes.len();
     }
+    if let Some(stated) = &tagged.lots {
+        bytes += encode(stated).len();
+        listed += stated.lots.len();
+    }
     bytes + listed * LINE_BYTES
 }
 

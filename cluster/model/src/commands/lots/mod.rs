@@ -1,9 +1,8 @@
-//! Records the lots that requests name, and keeps the list of recalled lots. No rule here changes a balance: the leader takes lots off
-//! sale with ordinary blocks.
+//! Keeps the list of recalled lots, and books the notes and notices of `apply::lots`. No rule here changes a balance: the leader takes
+//! lots off sale with ordinary blocks.
 
 pub mod carry;
 mod notices;
-mod record;
 pub mod set_stop_sale;
 
 pub use self::notices::{EXPIRED_LOT_SOLD, STOPPED_LOT_SOLD};
@@ -43,7 +42,13 @@ impl Inventory {
     }
 
     /// Books a `Policy` movement that changes nothing, for a note that has no other movement.
-    fn book_lot_note(&mut self, step: &mut Step, by: Attribution<'_>, row: LiveRow, note: LotNote) {
+    pub(crate) fn book_lot_note(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        row: LiveRow,
+        note: LotNote,
+    ) {
         let cause = Cause::Policy(self.rows.get(row.slot()).policy());
         self.book(step, by, row, (MovementKind::Policy, 0, cause));
         self.tag_last(step, |tagged| tagged.lots = Some(Box::new(note)));

@@ -14,7 +14,7 @@ pub const EXPIRED_LOT_SOLD: &str = "expired_lot_sold";
 
 impl Inventory {
     /// Raises a notice if `lot` was off sale at the time `at`, on the chain's `day`. All sales of a lot in one store share one.
-    pub(super) fn notice_lot_sale(
+    pub(crate) fn notice_lot_sale(
         &self,
         step: &mut Step,
         row: &RowKey,

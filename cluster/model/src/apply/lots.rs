@@ -11,6 +11,10 @@ use crate::{
     StatedLots, StoreEventKind,
 };
 
+/// 1 January 1000 and 31 December 9999. A binary request can state any day, but the feed's consumers read only years of four digits.
+const FIRST_DAY: i32 = -354_285;
+const LAST_DAY: i32 = 2_932_896;
+
 /// The lots that a request names for one row.
 struct RowLots {
     row: RowKey,
@@ -54,7 +58,10 @@ impl Inventory {
         if let Some(voided) = command.voided_event() {
             return self.record_void_of_lots(step, by, voided);
         }
-        let stated = command.options().tagged.lots.as_deref().cloned().unwrap_or_default();
+        let mut stated = command.options().tagged.lots.as_deref().cloned().unwrap_or_default();
+        for (lot, _) in &mut stated.lots {
+            lot.expires_on = lot.expires_on.map(|day| day.clamp(FIRST_DAY, LAST_DAY));
+        }
         let (now, _) = self.clock.utc();
         let occurred_at = command.occurred_at().filter(|time| *time <= now);
         let at = occurred_at.unwrap_or(now);
