@@ -189,3 +189,69 @@ fn only_a_suppliers_goods_take_a_cost_and_it_needs_model_version_11() {
         assert!(refused.unwrap_err().contains("cost"));
     }
 }
+
+/// The commands of the requests for 5 units that can name lots, with `members` added. The first five take several lots.
+fn with_lots(members: &Value) -> [Result<Command, String>; 11] {
+    fn body<T: DeserializeOwned>(mut json: Value, members: &Value) -> T {
+        json.as_object_mut().unwrap().extend(members.as_object().unwrap().clone());
+        value(json)
+    }
+    let (store, item, transfer) = (|| value("S1"), || value("A"), value(id("T")));
+    let (five, lines) = (|| json!({"qty": 5}), json!([{"storeId": "S1", "itemId": "A", "qty": 5}]));
+    let event = |kind: &str, members| {
+        let json = json!({"eventId": "e", "occurredAt": "2026-12-01T10:00:00Z", "type": kind, "itemId": "A", "qty": 5});
+        body::<crate::ReportedEvent>(json, members).into_command(&store())
+    };
+    let mut one = members.clone();
+    one.as_object_mut().unwrap().remove("lots");
+    [
+        body::<crate::Receive>(five(), members).into_command(store(), item()),
+        body::<NewShipment>(
+            json!({"itemId": "A", "fromStoreId": "S2", "toStoreId": "S1", "qty": 5}),
+            members,
+        )
+        .into_command(),
+        body::<crate::RequestShipment>(five(), members).into_command(transfer),
+        body::<crate::TransferReceipt>(five(), members).into_command(transfer),
+        event("RECEIPT", members),
+        event("SALE", &one),
+        event("RETURN", &one),
+        event("WASTE", &one),
+        body::<crate::Sale>(five(), &one).into_command(store(), item()),
+        Ok(body::<crate::Adjustment>(json!({"delta": -5, "reason": "r"}), &one)
+            .into_command(store(), item())),
+        Ok(body::<crate::NewBlock>(json!({"lines": lines, "reason": "r"}), &one).into_command()),
+    ]
+}
+
+#[test]
+fn lots_need_model_version_11_and_are_no_part_of_the_fingerprint() {
+    let named = with_lots(&json!({"lot": "L1", "expiresOn": "2027-01-31"}));
+    for (named, plain) in named.map(Result::unwrap).iter().zip(with_lots(&json!({})).map(Result::unwrap)) {
+        let lots = Vec::from_iter(named.named_lots().iter().map(ToString::to_string));
+        assert_eq!((lots, named.model_version()), (vec!["L1 (2027-01-31)".to_owned()], 11), "{named:?}");
+        assert_eq!(holdfast_model::fingerprint(named), holdfast_model::fingerprint(&plain), "{named:?}");
+    }
+}
+
+#[test]
+fn contradictory_lots_are_named() {
+    let units = |qty: u64| json!({"lot": "L1", "qty": qty});
+    for (members, cause) in [
+        (json!({"lots": [units(3), units(3)]}), "lots has 6 units"),
+        (json!({"lots": [units(0)]}), "a qty above 0"),
+        (json!({"lots": [{"qty": 1}]}), "needs a lot or an expiresOn"),
+        (json!({"lots": [units(1)], "lot": "L2"}), "not both"),
+        (json!({"lots": vec![units(1); 101]}), "100 entries"),
+    ] {
+        with_lots(&members).into_iter().take(5).for_each(|converted| assert_names(converted, cause));
+    }
+    let count = |qty| {
+        value::<crate::Count>(json!({"counted": 5, "lots": [units(qty)]}))
+            .into_command(value("S1"), value("A"))
+    };
+    assert_eq!(count(0).unwrap().named_lots().len(), 1);
+    assert_names(count(6), "lots has 6 units");
+    let block = value::<crate::NewBlock>(json!({"lines": lines(), "reason": "r", "lot": "L1"}));
+    assert!(block.checked().unwrap_err().contains("one item"));
+}

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use fastrand::Rng;
-use holdfast_model::{Command, History, Key, Record, Request, Seq, StoreId, fingerprint, share_scopes};
+use holdfast_model::{
+    Command, History, Key, Record, Request, Seq, StoreId, VERSION_10, fingerprint, share_scopes,
+};
 
 use super::draw::{Draw, Habits, RefundKeys, read, utc_now};
 use super::kind::{Family, Kind};
@@ -14,6 +16,8 @@ use super::kind::{Family, Kind};
 /// The seeded source of requests. Its methods take the current state, and the ledger from record 1 on.
 pub struct Generator {
     pub rng: Rng,
+    /// The stream from which lots are drawn, in one seed of three.
+    lots_rng: Option<Rng>,
     habits: Habits,
     excluded: &'static [Kind],
     /// Each enabled kind, repeated according to its weight.
@@ -35,8 +39,10 @@ impl Generator {
     pub fn new(seed: u64, excluded: &'static [Kind]) -> Self {
         let mut rng = Rng::with_seed(seed);
         let habits = Habits::new(&mut rng);
+        let mut lots_rng = Rng::with_seed(!seed);
         let mut generator = Self {
             rng,
+            lots_rng: (lots_rng.u8(..3) == 0).then_some(lots_rng),
             habits,
             excluded,
             deck: Vec::new(),
@@ -61,6 +67,7 @@ impl Generator {
                     Family::Rows | Family::Holds | Family::Transfers | Family::Orders => 30,
                     Family::Catalog | Family::Trading | Family::Stocktakes | Family::Cluster => 15,
                     Family::Registry => 10,
+                    Family::Lots => continue,
                 };
                 if *families.entry(family).or_insert_with(|| self.rng.u8(..100) < percent) {
                     self.deck.extend(std::iter::repeat_n(kind, weight * self.rng.usize(..4)));
@@ -124,7 +131,7 @@ impl Generator {
 
     /// One new request, with the guards and the ledger look-ups that the leader would add.
     pub fn request(&mut self, state: &History<'_>, ledger: &[Record]) -> Request {
-        let mut command = self.command(state, ledger);
+        let mut command = self.command_with_lots(state, ledger);
         let is_from_leader =
             matches!(Kind::of(&command), Kind::BookStocktake | Kind::FinishStocktake | Kind::TrimArchive);
         let has_key = !is_from_leader && command.properties().idempotent == self.chance(4);
@@ -138,6 +145,19 @@ impl Generator {
 
     fn begin(&mut self, story: Vec<Command>, state: &History<'_>) {
         self.story = story.into_iter().filter(|command| self.may_send(command, state)).collect();
+    }
+
+    fn command_with_lots(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
+        let Some(mut rng) =
+            self.lots_rng.as_mut().filter(|_| state.model_version() > VERSION_10).map(Rng::fork)
+        else {
+            return self.command(state, ledger);
+        };
+        let own =
+            (rng.u8(..6) == 0).then(|| Draw { rng: &mut rng, ..self.draw(state, ledger) }.lot_command());
+        let command =
+            own.filter(|own| self.may_send(own, state)).unwrap_or_else(|| self.command(state, ledger));
+        Draw { rng: &mut rng, ..self.draw(state, ledger) }.with_lots(command)
     }
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {

@@ -18,6 +18,7 @@ pub(super) enum Family {
     Stocktakes,
     Registry,
     Cluster,
+    Lots,
 }
 
 macro_rules! kinds {
@@ -133,6 +134,10 @@ kinds! {
     C::Action(action) if matches!(**action, A::EndLaunch { .. }) => (EndLaunch, Trading, 2),
     C::Action(action) if matches!(**action, A::SetTimeZone(_)) => (SetTimeZone, Catalog, 1),
     C::Action(action) if matches!(**action, A::Period(_)) => (Period, Catalog, 4),
+
+    // `Generator` mixes these in, in the seeds that have lots.
+    C::Action(action) if matches!(**action, A::SetLotStopSale { .. }) => (SetLotStopSale, Lots, 0),
+    C::Action(action) if matches!(**action, A::CarryLots { .. }) => (CarryLots, Lots, 0),
 
     C::Stocktake { action: S::Open { .. }, .. } => (OpenStocktake, Stocktakes, 1),
     C::Stocktake { action: S::Tally(_), .. } => (Tally, Stocktakes, 4),

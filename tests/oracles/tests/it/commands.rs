@@ -7,7 +7,7 @@ use holdfast_model::{
     MODEL_VERSION, Movement, Occurred, Origin, PaymentOutcome, ReceiptKind, Request, Setting, SignalBasis,
     Source, StocktakeAction, StocktakeScope, StoreEventKind, Uncounted, VERSION_10,
 };
-use holdfast_oracles::commands::{Kind, Recording, Rules, Run, search};
+use holdfast_oracles::commands::{Kind, Recording, Rules, Run, search, variant_of};
 use serde::de::{DeserializeOwned, Deserializer, Error, Visitor, value};
 use serde_json::{Value, json};
 
@@ -137,7 +137,7 @@ fn many_seeds_reroute_partly_picked_orders_and_remove_letters() {
 }
 
 #[test]
-fn many_seeds_settle_pending_matches_and_void_counts_and_voids() {
+fn many_seeds_settle_pending_matches_void_counts_and_voids_and_record_lots() {
     let mut reached: BTreeMap<String, BTreeSet<u64>> = BTreeMap::new();
     for seed in 0..SEEDS / 4 {
         let mut state = Inventory::new();
@@ -156,6 +156,9 @@ fn many_seeds_settle_pending_matches_and_void_counts_and_voids() {
         "Voided Counted",
         "by reference",
         "reinstated",
+        "label",
+        "lots Paired",
+        "lots Void",
     ];
     let seeds = situations.map(|it| (it, reached.get(it).map_or(0, BTreeSet::len)));
     println!("{seeds:?}");
@@ -166,7 +169,13 @@ fn situation_of(movement: &Movement, requests: &[Request]) -> Option<String> {
     if let Some(reversal) = movement.reversal() {
         return Some(format!("{:?} {:?}", movement.reason_code()?, reversal.kind));
     }
+    if let Some(purpose) = movement.lot_note().and_then(|note| note.purpose.as_ref()) {
+        return Some(format!("lots {}", variant_of(purpose)));
+    }
     let [request, _archive_lookup] = requests else { return None };
+    if movement.lot_note().is_some() && request.command.options().tagged.lots.is_none() {
+        return Some("label".to_owned());
+    }
     match (Kind::of(&request.command), &movement.cause) {
         (Kind::Receive | Kind::Fact, Cause::Transfer { .. }) => Some("by reference".to_owned()),
         // A void that only frees units for a match begins with a reversal.

@@ -5,6 +5,7 @@ mod agreements;
 mod checkouts;
 mod commands;
 mod launches;
+mod lots;
 mod mixed;
 mod payments;
 #[cfg(feature = "planted-bugs")]

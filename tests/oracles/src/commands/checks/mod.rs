@@ -11,12 +11,15 @@ use std::fmt::{self, Debug};
 
 pub use encodings::check_encodings;
 use holdfast_model::{
-    Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay, Seq, Violation,
+    Applied, CompactReplay, Digest, Entry, Inventory, Lot, MAX_LOTS, MAX_TOTAL, Movement, MovementKind,
+    Record, Replay, Seq, Violation,
 };
 pub use late_retry::RefusedRequests;
 use picks::PickCheck;
 use refunds::RefundCheck;
 pub use retry::{check_replayed, check_retry, is_stored};
+
+use super::draw::read;
 
 /// A check that failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -73,6 +76,20 @@ fn check_sellable(state: &Inventory, applied: &Applied) -> Result<(), Failure> {
             &format!("sellable: {:?} differs from its row", movement.kind),
             &(movement, row),
         )
+    })
+}
+
+/// Checks that a note names only known lots, and that one with a movement of its own changes nothing.
+fn check_lot_notes(ledger: &[Record], applied: &Applied) -> Result<(), Failure> {
+    applied.movements().try_for_each(|movement| {
+        let Some(note) = movement.lot_note() else { return Ok(()) };
+        let is_valid = note.lots.len() <= MAX_LOTS && note.lots.iter().all(|(lot, _)| *lot != Lot::default());
+        ensure(is_valid, "lots: a note has too many lots, or one without a code and a date", movement)?;
+        let balances = |it: &Movement| (it.available, it.reserved);
+        let before = read(ledger, movement.prev_seq).ok().and_then(Record::into_movement);
+        let is_inert = movement.kind == MovementKind::Policy
+            && before.as_ref().map(balances) == Some(balances(movement));
+        ensure(note.purpose.is_some() == is_inert, "lots: a note's own movement changes its row", movement)
     })
 }
 
@@ -141,6 +158,7 @@ impl Checker {
         json::check(applied)?;
         self.check_balances(applied)?;
         check_sellable(state, applied)?;
+        check_lot_notes(ledger, applied)?;
         self.picks.check(state, entry, applied)?;
         self.refunds.check(state, applied)?;
         Ok(loaded)

@@ -2,6 +2,7 @@
 
 mod admin;
 mod holds;
+mod lots;
 mod money;
 mod options;
 mod orders;
@@ -158,6 +159,8 @@ impl Draw<'_> {
             Kind::PutStore => self.put_store(),
             Kind::DeleteStore => Action::DeleteStore { store: self.store() }.into(),
             Kind::SetStopSale => self.set_stop_sale(),
+            Kind::SetLotStopSale => self.set_lot_stop_sale(),
+            Kind::CarryLots => self.carry_lots(),
             Kind::SetTimeZone => self.set_time_zone(),
             Kind::Period => self.period(),
             Kind::SetLaunch => self.set_launch(),
