@@ -57,21 +57,16 @@ impl LotBook {
     /// Adds the dates of the recalled lots to the `rules` of `item`.
     #[must_use]
     pub fn complete(&self, item: &ItemId, mut rules: ItemRules) -> ItemRules {
-        for (code, dates) in &mut rules.recalled {
-            *dates = self.dates_of(item, code);
+        if let Some(item) = self.items.get(item) {
+            rules.recalled.iter_mut().for_each(|(code, dates)| *dates = item.dates_of(code).collect());
         }
         rules
-    }
-
-    pub(super) fn dates_of(&self, item: &ItemId, code: &LotCode) -> Vec<i32> {
-        let known = self.items.get(item).into_iter().flat_map(|item| &item.dated_codes);
-        known.filter(|lot| lot.has_code(code)).filter_map(|lot| lot.expires_on).collect()
     }
 
     /// Notes that any item's rules may have changed. With `all_rows`, rows are reviewed again even where they have not.
     pub fn review_again(&mut self, all_rows: bool) {
         for (id, item) in &mut self.items {
-            item.rules.take_if(|_| all_rows);
+            item.reviewed_with.take_if(|_| all_rows);
             self.unreviewed.insert(id.clone());
         }
     }
@@ -89,12 +84,15 @@ impl LotBook {
         {
             let rules = self.complete(&id, rules_of(&id));
             let item = self.items.get_mut(&id).expect("the item has lots");
-            if item.rules.replace(rules.clone()).as_ref() != Some(&rules) {
+            // A date that one row learns can make another's lot expire.
+            let basis = (rules.clone(), Vec::from_iter(item.dated_codes.keys().cloned()));
+            if item.reviewed_with.as_ref() != Some(&basis) {
+                item.reviewed_with = Some(basis);
                 item.unreviewed = item.rows.keys().cloned().collect();
             }
             max_rows -= 1;
             while let Some(store) = item.unreviewed.pop_first() {
-                requests.extend(item.rows[&store].lots(&store, &id, now).requests(&rules));
+                requests.extend(item.lots(&store, &id, now).into_iter().flat_map(|row| row.requests(&rules)));
                 let Some(less) = max_rows.checked_sub(1) else { break };
                 max_rows = less;
             }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 
 use holdfast_model::{
-    HoldId, ItemId, Lot, Movement, MovementKind, NotePurpose, ReasonCode, Seq, StoreId, TransferId,
+    HoldId, ItemId, Lot, LotCode, Movement, MovementKind, NotePurpose, ReasonCode, Seq, StoreId, TransferId,
     UtcMillis, codec,
 };
 use serde::de::DeserializeOwned;
@@ -13,7 +13,7 @@ use super::blocking::ItemRules;
 use super::history::{History, LotBlock, Mark, MarkKind, Position};
 use super::marking::{blank_mark, hold_of, mark_of, may_revise, position_of_change};
 use super::saving::{Stay, Unsaved};
-use super::shelf::{Cargo, Shelf};
+use super::shelf::{Cargo, Portion, Shelf};
 use super::{DAY_MS, WINDOW_DAYS};
 use crate::books::Poster;
 use crate::{Lookup, row_chain};
@@ -50,7 +50,7 @@ pub(super) struct Row {
 }
 
 /// The shelf after the last mark, the blocks, and their last movement.
-type Outcome = (Shelf, Vec<LotBlock>, Seq);
+pub(super) type Outcome = (Shelf, Vec<LotBlock>, Seq);
 
 pub(super) fn decode<T: DeserializeOwned + Default>(bytes: &[u8]) -> T {
     if bytes.is_empty() {
@@ -75,10 +75,10 @@ pub(super) struct Item {
     pub rows: BTreeMap<StoreId, Row>,
     /// The stores whose histories have a transfer.
     routes: HashMap<TransferId, Vec<StoreId>>,
-    /// The lots that have been named with both their code and their date.
-    pub dated_codes: BTreeSet<Lot>,
-    /// The rules under which the leader has reviewed all rows but the `unreviewed` ones.
-    pub rules: Option<ItemRules>,
+    /// The lots that have both a code and a date, each with the number of rows that know it.
+    pub dated_codes: BTreeMap<Lot, u32>,
+    /// The rules and the dated codes with which the leader has reviewed all rows but the `unreviewed` ones.
+    pub reviewed_with: Option<(ItemRules, Vec<Lot>)>,
     pub unreviewed: BTreeSet<StoreId>,
 }
 
@@ -104,15 +104,6 @@ pub struct LotBook {
     /// The items that have unreviewed rows, or whose rules may have changed.
     pub(super) unreviewed: BTreeSet<ItemId>,
     pub(super) unsaved: Unsaved,
-}
-
-impl Row {
-    pub(super) fn lots(&self, store: &StoreId, item: &ItemId, now: UtcMillis) -> RowLots {
-        let (mut shelf, blocks, last_block): Outcome = decode(&self.outcome);
-        let Head { on_hand, blocked, last_seq, .. } = self.head;
-        shelf.settle(on_hand, (now, last_seq));
-        RowLots { store: store.clone(), item: item.clone(), shelf, on_hand, blocked, blocks, last_block }
-    }
 }
 
 impl LotBook {
@@ -161,7 +152,7 @@ impl LotBook {
     /// The rows of a store, or only those of `items`.
     #[must_use]
     pub fn rows_of_store(&self, store: &StoreId, items: Option<&[ItemId]>, now: UtcMillis) -> Vec<RowLots> {
-        let row = |item: &ItemId| Some(self.items.get(item)?.rows.get(store)?.lots(store, item, now));
+        let row = |item: &ItemId| self.items.get(item)?.lots(store, item, now);
         match items {
             Some(items) => items.iter().filter_map(row).collect(),
             None => self.by_store.get(store).into_iter().flatten().filter_map(row).collect(),
@@ -199,7 +190,7 @@ impl LotBook {
 
     fn apply(&mut self, movement: &Movement, changes: Changes<'_>, lookup: &impl Lookup) {
         let head = self.follow(movement);
-        let changes = positioned(movement, changes);
+        let changes = positioned(movement, changes, lookup);
         let newest_before = head.newest_change;
         head.newest_change = newest_before.max(changes.iter().map(|(position, _)| *position).max());
         let is_late = changes.iter().any(|(position, _)| Some(*position) < head.last_mark);
@@ -225,18 +216,32 @@ impl LotBook {
                 history.revise(movement, lookup);
             }
             let of_block = is_of_block.then(|| history.change_block(movement, lookup)).flatten();
-            if let Some(mut mark) = mark.or(of_block) {
+            let mut insert = |history: &mut History, mut mark: Mark| {
                 mark.before = match history.marks.iter().find(|it| it.position == mark.position) {
                     Some(tied) => tied.before,
                     None => on_hand_before(mark.position, (movement, &changes), newest_before, needs, lookup),
                 };
                 history.insert(mark);
-            }
+            };
+            mark.or(of_block).into_iter().for_each(|mark| insert(history, mark));
             if matches!(
                 movement.kind,
                 MovementKind::Blocked | MovementKind::Received | MovementKind::TransferIn
             ) {
                 history.note_new_block(movement, lookup);
+            }
+            if history.last_block == movement.seq {
+                let open = history
+                    .blocks
+                    .iter()
+                    .filter(|it| it.open > 0)
+                    .map(|it| (it.lot.clone(), it.open))
+                    .collect();
+                let position = Position::committed(movement.at_utc, movement.seq);
+                insert(
+                    history,
+                    Mark { position, qty: 0, event: 0, ..blank_mark(movement, MarkKind::Blocks, open) },
+                );
             }
         });
     }
@@ -292,6 +297,7 @@ impl LotBook {
         let row = item.rows.get_mut(store).expect("the row is followed");
         let mut history: History = decode(&row.history);
         let earlier = BTreeSet::from_iter(history.transfers());
+        let (earlier_shelf, ..): Outcome = decode(&row.outcome);
         change(&mut history, &mut row.head.needs);
         let replayed = history.replay();
         for portion in history.compact(now).into_iter().flatten() {
@@ -302,7 +308,7 @@ impl LotBook {
         row.head.holds = history.blocks.iter().map(|it| it.hold).collect();
         row.outcome = codec::encode(&(&replayed.shelf, &history.blocks, history.last_block)).into();
         row.history = if history.is_empty() { Box::default() } else { codec::encode(&history).into() };
-        item.index(store, &earlier, &history, &replayed.shelf);
+        item.index(store, (&earlier, &earlier_shelf), &history, &replayed.shelf);
         item.unreviewed.insert(store.clone());
         self.unreviewed.insert(id.clone());
         self.unsaved.note(id, store, true);
@@ -359,11 +365,11 @@ impl LotBook {
 }
 
 impl Item {
-    /// Updates the indexes for a row whose history had the transfers `earlier`.
+    /// Updates the indexes for a row that had the transfers `earlier`, and the `earlier_shelf`.
     pub(super) fn index(
         &mut self,
         store: &StoreId,
-        earlier: &BTreeSet<TransferId>,
+        (earlier, earlier_shelf): (&BTreeSet<TransferId>, &Shelf),
         history: &History,
         shelf: &Shelf,
     ) {
@@ -376,10 +382,37 @@ impl Item {
                 self.routes.remove(transfer);
             }
         }
-        let is_new =
-            |lot: &&Lot| lot.code.is_some() && lot.expires_on.is_some() && !self.dated_codes.contains(lot);
-        let new = Vec::from_iter(shelf.lots().map(|it| &it.lot).filter(is_new).cloned());
-        self.dated_codes.extend(new);
+        let is_complete = |it: &&Portion| it.lot.code.is_some() && it.lot.expires_on.is_some();
+        for portion in shelf.lots().filter(is_complete) {
+            *self.dated_codes.entry(portion.lot.clone()).or_default() += 1;
+        }
+        for portion in earlier_shelf.lots().filter(is_complete) {
+            self.dated_codes.entry(portion.lot.clone()).and_modify(|rows| *rows -= 1);
+        }
+        self.dated_codes.retain(|_, rows| *rows > 0);
+    }
+
+    /// The dates that any row knows for a lot's code, the earliest first.
+    pub(super) fn dates_of(&self, code: &LotCode) -> impl Iterator<Item = i32> {
+        self.dated_codes.keys().filter(|lot| lot.has_code(code)).filter_map(|lot| lot.expires_on)
+    }
+
+    /// The lots of the row in `store`. One that has only a code gets its date from the other rows.
+    pub(super) fn lots(&self, store: &StoreId, item: &ItemId, now: UtcMillis) -> Option<RowLots> {
+        let row = self.rows.get(store)?;
+        let (mut shelf, blocks, last_block): Outcome = decode(&row.outcome);
+        let Head { on_hand, blocked, last_seq, .. } = row.head;
+        shelf.add_dates(|code| self.dates_of(code).next());
+        shelf.settle(on_hand, (now, last_seq));
+        Some(RowLots {
+            store: store.clone(),
+            item: item.clone(),
+            shelf,
+            on_hand,
+            blocked,
+            blocks,
+            last_block,
+        })
     }
 }
 
@@ -395,12 +428,11 @@ fn recorded_since(since: UtcMillis, last: &Movement, lookup: &impl Lookup) -> Ve
     row_chain::before(last, lookup).take_while(|it| it.at_utc >= since && it.item == last.item).collect()
 }
 
-fn positioned(movement: &Movement, changes: Changes<'_>) -> Vec<(Position, i64)> {
-    changes
-        .iter()
-        .filter(|(_, change)| *change != 0)
-        .map(|&(at, change)| (position_of_change(movement, at), change))
-        .collect()
+fn positioned(movement: &Movement, changes: Changes<'_>, lookup: &impl Lookup) -> Vec<(Position, i64)> {
+    // A reversal must cancel its original exactly, even if pairing has dated it.
+    let original = movement.reversal().and_then(|reversal| lookup.movement(reversal.of));
+    let position = |at| position_of_change(original.as_ref().unwrap_or(movement), at);
+    changes.iter().filter(|(_, change)| *change != 0).map(|&(at, change)| (position(at), change)).collect()
 }
 
 /// The stock on hand before `position`: that after the row's last movement, less the changes from there on. Unless all earlier changes
@@ -421,7 +453,7 @@ fn on_hand_before(
         *needs = earlier.last().map(|oldest| oldest.seq).into_iter().chain(*needs).min();
         let mut poster = Poster::default();
         for movement in earlier.iter().rev() {
-            on_hand -= later(&positioned(movement, &poster.changes(movement, lookup)));
+            on_hand -= later(&positioned(movement, &poster.changes(movement, lookup), lookup));
         }
     }
     on_hand

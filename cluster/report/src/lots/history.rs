@@ -45,6 +45,8 @@ pub(super) enum MarkKind {
     Check,
     /// Staff have released a lot's block. Its `lots` has the units that are still blocked.
     Search,
+    /// A lot's block has changed. Its `lots` has all blocks that are open afterwards.
+    Blocks,
     /// The item's unit has become `qty` times smaller.
     Conversion,
 }
@@ -187,7 +189,8 @@ impl History {
         for tied in self.marks[..count].chunk_by(|one, next| one.position == next.position) {
             let Mark { position, before, seq, .. } = tied[0];
             // A withdrawn mark must leave no trace, and a mark that was moved after the base has an outdated `before`.
-            let has_effect = tied.iter().any(|it| it.qty > 0 || !it.stated().is_empty());
+            let has_effect =
+                tied.iter().any(|it| it.qty > 0 || !it.stated().is_empty() || it.kind == MarkKind::Blocks);
             if has_effect && Some(position) != self.base_position {
                 replay.shelf.settle(before, (position.0, seq));
                 forgotten.extend(replay.shelf.forget());
@@ -252,7 +255,10 @@ impl Replay {
             let has_lot = tied.iter().any(|it| {
                 it.is_arrival() && !it.stated().is_empty() && (it.seq == mark.seq || it.event == mark.event)
             });
-            self.shelf.arrive(mark.qty, mark.kind == MarkKind::Return && !has_lot);
+            self.shelf.arrive(mark.qty);
+            if mark.kind == MarkKind::Return && !has_lot {
+                self.shelf.allow_for_return(mark.qty);
+            }
         }
     }
 
@@ -282,21 +288,23 @@ impl Replay {
             }
             MarkKind::Sale(None) | MarkKind::WriteOff => {
                 let flow = if mark.kind == MarkKind::WriteOff { Flow::WrittenOff } else { Flow::Sold };
-                mark.stated().iter().for_each(|(lot, qty)| self.shelf.pick(lot, *qty, flow));
+                mark.stated().iter().for_each(|(lot, qty)| _ = self.shelf.pick(lot, *qty, flow));
                 self.shelf.leave(mark.qty);
             }
             MarkKind::Shipment => {
-                mark.stated().iter().for_each(|(lot, qty)| self.shelf.pick(lot, *qty, Flow::TransferredOut));
+                let mut pick = |(lot, qty): &(Lot, u64)| {
+                    exact(&(self.shelf.pick(lot, *qty, Flow::TransferredOut), *qty))
+                };
+                let cargo = Vec::from_iter(mark.stated().iter().map(&mut pick));
                 let stated = mark.stated().iter().map(|(_, qty)| qty).sum::<u64>().min(mark.qty);
                 self.shelf.leave(stated);
-                return Some(
-                    mark.stated().iter().map(exact).chain(self.shelf.ship(mark.qty - stated)).collect(),
-                );
+                return Some([cargo, self.shelf.ship(mark.qty - stated)].concat());
             }
             MarkKind::Announcement => return Some(mark.stated().iter().map(exact).collect()),
             MarkKind::Check if mark.is_withdrawn => {}
             MarkKind::Check => self.shelf.check(&mark.lots, mark.qty),
             MarkKind::Search => mark.lots.iter().for_each(|(lot, qty)| self.shelf.limit(lot, *qty)),
+            MarkKind::Blocks => self.shelf.set_blocked(&mark.lots),
             MarkKind::Conversion => self.shelf.scale(mark.qty),
         }
         None

@@ -150,9 +150,10 @@ pub fn stays(
     let mut found =
         Vec::from_iter(saved.into_iter().chain(unsaved).map(|it| stay_of(&it.store, &it.portion, 0)));
     let rules =
-        ItemRules { recalled: vec![(code.clone(), book.dates_of(item, code))], ..ItemRules::default() };
-    for (store, row) in book.items.get(item).into_iter().flat_map(|item| &item.rows) {
-        let RowLots { mut shelf, blocks, .. } = row.lots(store, item, now);
+        book.complete(item, ItemRules { recalled: vec![(code.clone(), Vec::new())], ..ItemRules::default() });
+    let Some(known) = book.items.get(item) else { return found };
+    for (store, row) in &known.rows {
+        let RowLots { mut shelf, blocks, .. } = known.lots(store, item, now).expect("the item has the row");
         let (ended, lapsed) = (decode::<History>(&row.history).replay().forgotten, shelf.forget());
         let portions =
             ended.iter().chain(&lapsed).chain(shelf.lots()).filter(|it| rules.recall_of(&it.lot).is_some());

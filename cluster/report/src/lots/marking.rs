@@ -26,12 +26,8 @@ pub(super) fn hold_of(movement: &Movement) -> Option<HoldId> {
 /// Where a change of the stock that `movement` has posted at the time `at` lies among the row's others.
 pub(super) fn position_of_change(movement: &Movement, at: UtcMillis) -> Position {
     let is_stated = movement.fact().is_some_and(|fact| fact.occurred_at.is_some());
-    // A reversal must cancel its original exactly.
-    let (seq, goods) = movement
-        .reversal()
-        .map_or((movement.seq, movement.goods_moved()), |it| (it.of, -movement.goods_moved()));
-    match goods {
-        _ if !is_stated && at == occurred(movement) => Position::committed(at, seq),
+    match movement.goods_moved() {
+        _ if !is_stated && at == occurred(movement) => Position::committed(at, movement.seq),
         0 => Position(at, Position::COUNT),
         1.. => Position(at, Position::ARRIVAL),
         _ => Position(at, Position::DEPARTURE),

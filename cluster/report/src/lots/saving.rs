@@ -8,9 +8,9 @@ use std::ops::RangeInclusive;
 use holdfast_model::{Action, ItemId, LetterBody, LotCode, Movement, RowKey, Seq, StoreId, UtcMillis, codec};
 use serde::{Deserialize, Serialize};
 
-use super::book::{Head, LotBook, Start, decode};
+use super::book::{Head, LotBook, Outcome, Start, decode};
 use super::history::History;
-use super::shelf::Portion;
+use super::shelf::{Portion, Shelf};
 use crate::{Lookup, row_chain};
 
 const ROW: u8 = b'r';
@@ -112,11 +112,16 @@ impl LotBook {
                 self.items.entry(item).or_default().rows.entry(store).or_default().head = head;
             }
             Saved::Parts(id, store, outcome, history) => {
-                let item = self.items.entry(id.clone()).or_default();
+                let item = self.items.entry(id).or_default();
                 let row = item.rows.entry(store.clone()).or_default();
                 (row.outcome, row.history) = (outcome.as_bytes().into(), history.as_bytes().into());
-                let shelf = row.lots(&store, &id, UtcMillis(0)).shelf;
-                item.index(&store, &BTreeSet::new(), &decode(history.as_bytes()), &shelf);
+                let (shelf, ..): Outcome = decode(outcome.as_bytes());
+                item.index(
+                    &store,
+                    (&BTreeSet::new(), &Shelf::default()),
+                    &decode(history.as_bytes()),
+                    &shelf,
+                );
             }
         }
         Ok(())

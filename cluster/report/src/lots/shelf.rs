@@ -1,6 +1,6 @@
 //! The lots of one row at one time. Its encoding is stored in the ledger: see `saving`.
 
-use holdfast_model::{Lot, Seq, UtcMillis};
+use holdfast_model::{Lot, LotCode, Seq, UtcMillis};
 use serde::{Deserialize, Serialize};
 
 use super::{DAY_MS, WINDOW_DAYS};
@@ -24,6 +24,8 @@ pub struct Portion {
     pub(super) expected: u64,
     /// The units that came in, less those that are known to have left. `max` can rise to it when units turn up.
     ceiling: u64,
+    /// The units in blocks. They leave last, unless they are named.
+    blocked: u64,
     /// When the lot was first named here, and by which movement.
     pub(super) from: (UtcMillis, Seq),
     /// A time by which `max` had become 0.
@@ -114,7 +116,7 @@ impl Shelf {
         let (before, since) = (self.units(), self.now.0);
         (self.on_hand, self.now) = (on_hand, (now.0.max(since), now.1));
         if let Some(sold) = before.checked_sub(self.units()) {
-            take(self.portions.iter_mut().map(|it| &mut it.likely), sold);
+            self.take_likely(sold);
             self.sell_to_shoppers(sold, since);
         } else {
             self.add_unknown(self.units() - before);
@@ -138,10 +140,48 @@ impl Shelf {
         take(self.portions.iter_mut().rev().map(|it| &mut it.expected), rest + sold);
     }
 
-    /// Adds `qty` units of no known lot. If they `may_be_old`, as a customer's return may, any lot can have that many more.
-    pub(super) fn arrive(&mut self, qty: u64, may_be_old: bool) {
+    /// Takes `qty` units out of `likely`: those that are not blocked first.
+    fn take_likely(&mut self, mut qty: u64) {
+        for portion in &mut self.portions {
+            let taken = portion.likely.saturating_sub(portion.blocked).min(qty);
+            (portion.likely, qty) = (portion.likely - taken, qty - taken);
+        }
+        take(self.portions.iter_mut().map(|it| &mut it.likely), qty);
+    }
+
+    /// Notes the units of all open blocks.
+    pub(super) fn set_blocked(&mut self, blocks: &[(Lot, u64)]) {
+        for portion in &mut self.portions {
+            portion.blocked =
+                blocks.iter().filter(|(lot, _)| is_same(&portion.lot, lot)).map(|(_, qty)| qty).sum();
+        }
+    }
+
+    /// Gives the lots that have only a code their dates, as far as `date_of` knows them.
+    pub(super) fn add_dates(&mut self, date_of: impl Fn(&LotCode) -> Option<i32>) {
+        let undated = self.lots().filter(|it| it.lot.expires_on.is_none());
+        let dated = undated.filter_map(|it| {
+            Some(Lot { expires_on: Some(date_of(it.lot.code.as_ref()?)?), ..it.lot.clone() })
+        });
+        Vec::from_iter(dated).iter().for_each(|lot| _ = self.portion(lot));
+    }
+
+    /// Allows for `qty` units that a customer has brought back. They may be of any lot that has come in, whatever checks have found since.
+    pub(super) fn allow_for_return(&mut self, qty: u64) {
+        for portion in &mut self.portions {
+            let [received, transferred_in, .., written_off] = portion.flows;
+            portion.max = (portion.max + qty)
+                .min((received + transferred_in).saturating_sub(written_off))
+                .max(portion.max);
+            portion.ceiling = portion.ceiling.max(portion.max);
+        }
+        self.tidy();
+    }
+
+    /// Adds `qty` units of no known lot.
+    pub(super) fn arrive(&mut self, qty: u64) {
         // Below zero, the goods were evidently there before their receipt, so the sales may have been of them.
-        if may_be_old || self.on_hand < 0 {
+        if self.on_hand < 0 {
             self.widen(qty);
         }
         let before = self.units();
@@ -166,8 +206,8 @@ impl Shelf {
         self.tidy();
     }
 
-    /// Notes that `qty` units of `lot` are leaving. They move to the front, as units without a lot.
-    pub(super) fn pick(&mut self, lot: &Lot, qty: u64, flow: Flow) {
+    /// Notes that `qty` units of `lot` are leaving. They move to the front, as units without a lot. Returns all that is known of the lot.
+    pub(super) fn pick(&mut self, lot: &Lot, qty: u64, flow: Flow) -> Lot {
         let known =
             self.find_open(lot).map_or_else(|| lot.clone(), |position| self.portions[position].lot.clone());
         let portion = self.portion(&known);
@@ -178,28 +218,32 @@ impl Shelf {
         (portion.likely, portion.expected) = (portion.likely - likely, portion.expected - expected);
         self.portions.insert(0, Portion { likely, expected, ..Portion::default() });
         self.tidy();
+        Lot { code: lot.code.clone().or(known.code), expires_on: lot.expires_on.or(known.expires_on) }
     }
 
     /// Removes the first `qty` units.
     pub(super) fn leave(&mut self, qty: u64) {
         self.on_hand = self.on_hand.saturating_sub_unsigned(qty);
-        take(self.portions.iter_mut().map(|it| &mut it.likely), qty);
+        self.take_likely(qty);
         take(self.portions.iter_mut().map(|it| &mut it.expected), qty * THIRDS);
         self.tidy();
     }
 
     /// Removes `qty` units of unstated lots, and returns those that they may be of.
     pub(super) fn ship(&mut self, qty: u64) -> Vec<Cargo> {
-        let (mut cargo, mut rest) = (Vec::new(), qty);
-        for portion in &mut self.portions {
-            let (likely, max) = (portion.likely.min(rest), portion.max.min(qty));
-            rest -= likely;
-            if max > 0 {
-                portion.flows[Flow::TransferredOut as usize] += max;
-                cargo.push(Cargo { lot: portion.lot.clone(), likely, max });
-            }
-        }
+        let before = self.clone();
         self.leave(qty);
+        let mut cargo = Vec::new();
+        // Leaving changes the figures of the lots, and not their order.
+        for (old, new) in before.lots().zip(self.portions.iter_mut().filter(|it| it.has_lot())) {
+            let max = old.max.min(qty);
+            new.flows[Flow::TransferredOut as usize] += max;
+            cargo.extend((max > 0).then(|| Cargo {
+                lot: old.lot.clone(),
+                likely: old.likely - new.likely,
+                max,
+            }));
+        }
         cargo
     }
 

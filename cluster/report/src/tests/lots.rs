@@ -409,3 +409,74 @@ fn a_row_stays_small_as_it_ages_and_still_knows_where_a_lot_has_been() {
         [(10, at(1 + 3 * 7 * 24))]
     );
 }
+
+#[test]
+fn two_reports_of_an_unannounced_delivery_name_its_lot_once() {
+    let mut chain = Chain::new();
+    for reporter in ["STAFF", "SYSTEM"] {
+        chain.shop.hour += 1;
+        chain.send("receive", json!({"qty": 10, "lot": "A", "reference": "N5", "reporter": reporter}));
+        assert_eq!(chain.lots("S1"), "A 10/10");
+    }
+}
+
+#[test]
+fn a_code_without_its_date_expires_in_every_store() {
+    let mut chain = Chain::new();
+    chain.send("receive", json!({"storeId": "S3", "qty": 5, "lot": "a"}));
+    assert_eq!(chain.review(), [0, 0, 5]);
+    chain.receive("A", -1, 10);
+    let transfer = json!({"itemId": "milk", "fromStoreId": "S1", "toStoreId": "S2", "qty": 10, "lot": "A", "atOnce": true});
+    chain.send("transfer", transfer);
+    assert_eq!(chain.review(), [0, 0, 0]);
+}
+
+#[test]
+fn a_return_may_be_of_a_recalled_lot_although_the_store_has_searched_for_it() {
+    let mut chain = Chain::new();
+    chain.receive("A", 50, 10);
+    chain.send("sale", json!({"qty": 6, "lot": "A"}));
+    chain.recall("A", true);
+    chain.review();
+    let block = chain.last_block();
+    chain.send("writeOff", json!({"holdId": block, "lines": milk(3)}));
+    chain.send("releaseBlock", json!({"holdId": block}));
+    chain.send("receive", json!({"qty": 3, "kind": "RETURN"}));
+    assert_eq!((chain.review(), chain.lots("S1").as_str()), ([1, 0, 0], "A 0/3"));
+}
+
+#[test]
+fn blocked_units_are_the_last_to_be_sold_or_shipped() {
+    let mut chain = Chain::new();
+    chain.receive("A", -1, 5);
+    chain.receive("B", 60, 10);
+    chain.review();
+    chain.send("sale", json!({"qty": 2}));
+    chain.send(
+        "transfer",
+        json!({"itemId": "milk", "fromStoreId": "S1", "toStoreId": "S2", "qty": 8, "atOnce": true}),
+    );
+    assert_eq!(chain.review(), [0, 8, 0]);
+    assert_eq!([chain.lots("S1"), chain.lots("S2")], ["A 5/5, B 0/5", "A 0/5, B 8/8"]);
+}
+
+/// The ledger keeps these bytes, so a later release must read them too.
+#[test]
+fn a_carried_row_keeps_its_format() {
+    const CARRIED: &str = "";
+    let mut chain = Chain::new();
+    chain.receive("A", -1, 5);
+    chain.receive("B", 60, 10);
+    chain.review();
+    chain.send("transfer", json!({"itemId": "milk", "fromStoreId": "S1", "toStoreId": "S2", "qty": 4}));
+    chain.catch_up();
+    let [Action::CarryLots { row, as_of, figures }] =
+        &chain.book.carry(&"milk".parse().unwrap(), chain.shop.inventory.last_seq())[..]
+    else {
+        panic!("one row has lots");
+    };
+    assert_eq!(String::from_iter(figures.as_bytes().iter().map(|byte| format!("{byte:02x}"))), CARRIED);
+    chain.shop.apply(Action::CarryLots { row: row.clone(), as_of: *as_of, figures: figures.clone() }.into());
+    (chain.book, chain.read) = (LotBook::default(), chain.shop.ledger.len() - 1);
+    assert_eq!(chain.lots("S1"), "A 5/5, B 6/10");
+}

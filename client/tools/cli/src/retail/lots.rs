@@ -268,9 +268,7 @@ fn lot_table<'a>(lots: impl Iterator<Item = &'a StoreLot>, units: &Units) -> Tab
 fn stay_table(trace: &LotTrace, units: &Units) -> Table {
     let amount = |qty: u64| units.amount(qty, trace.item_id.as_str());
     let line = |stay: &LotStay| {
-        // An import dates a new row's stock before everything else.
-        let from = if stay.from.starts_with("1970-") { "the opening stock" } else { &stay.from };
-        let mut cells = vec![stay.store_id.to_string(), or_blank(stay.expires_on), from.to_owned()];
+        let mut cells = vec![stay.store_id.to_string(), or_blank(stay.expires_on), stay.from.clone()];
         cells.extend([stay.received_qty, stay.likely_qty, stay.max_qty].map(amount));
         let rare = [
             stay.blocked_qty,

@@ -10,7 +10,7 @@ use holdfast_api::{Date, LotPage, LotStay, LotTrace, Problem, StoppedLot, StoreL
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{CatalogRefusal, ItemId, LotCode, Record, Refusal, StoreId};
+use holdfast_model::{CatalogRefusal, ItemId, LotCode, Record, Refusal, StoreId, UtcMillis};
 use holdfast_replica::Replica;
 use holdfast_report::lots::{ItemRules, Listing, LotBook};
 
@@ -163,7 +163,13 @@ pub(super) async fn stays(app: &App, item: &ItemId, code: &LotCode) -> Result<Ve
             stays.extend(summary.books.stays(&replica, deadline, (id, &code))?.into_iter().map(
                 |(stay, first)| {
                     let first = replica.movement(first).ok().flatten().and_then(Record::into_movement);
-                    LotStay { reference: first.and_then(|it| it.reference).map(|it| it.to_string()), ..stay }
+                    // An import dates a new row's stock at the start of 1970, so that it precedes every report.
+                    let imported = first
+                        .as_ref()
+                        .filter(|_| stay.from == rfc3339(UtcMillis(0)))
+                        .map(|it| rfc3339(it.at_utc));
+                    let reference = first.and_then(|it| it.reference).map(|it| it.to_string());
+                    LotStay { reference, from: imported.unwrap_or(stay.from), ..stay }
                 },
             ));
         }
