@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use holdfast_model::{Action, ItemId, LetterBody, LotCode, Movement, RowKey, Seq, StoreId, UtcMillis, codec};
+use holdfast_model::{Action, ItemId, LetterBody, LotCode, Movement, RowKey, Seq, StoreId, codec};
 use serde::{Deserialize, Serialize};
 
 use super::book::{Head, LotBook, Outcome, Start, decode};

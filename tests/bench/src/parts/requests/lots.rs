@@ -26,7 +26,7 @@ fn name(list: &str, (stores, weeks): (usize, i64)) -> String {
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let (mut all, mut checks, items) = (Vec::new(), Vec::new(), if config.is_quick { 100 } else { 1000 });
     for (number, chain @ (stores, weeks)) in (0..).zip(CHAINS) {
-        let mut holdfast = Holdfast::start(config, number, 1).await?;
+        let holdfast = Holdfast::start(config, number, 1).await?;
         let rows = || (0..stores).flat_map(|store| (0..items).map(move |item| (store, item)));
         let created = rows().map(|row| command(row, json!({"op": "createSku", "available": 0})));
         let traded =
