@@ -324,7 +324,7 @@ impl LotBook {
             return;
         }
         // Going twice as far bounds how often reports that are ever later can cause this.
-        let since = UtcMillis(at.0.saturating_sub(now.0 - at.0).max(earliest));
+        let since = UtcMillis(at.0.saturating_sub(now.0.saturating_sub(at.0)).max(earliest));
         let mut movements = Vec::new();
         for last in item.rows.values().filter_map(|row| lookup.movement(row.head.last_seq)) {
             movements.extend(recorded_since(since, &last, lookup));

@@ -2,7 +2,9 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_model::{Entry, Inventory, ItemId, MODEL_VERSION, Movement, Record, Seq};
+use holdfast_model::{
+    ArchiveLookup, Command, Entry, Inventory, ItemId, MODEL_VERSION, Movement, Record, Request, Seq,
+};
 use holdfast_oracles::commands::{Rules, Run, parsed};
 use holdfast_oracles::sequence::STORES;
 use holdfast_report::books::Poster;
@@ -36,9 +38,12 @@ fn review(log: Vec<Entry>) -> usize {
         }
         let now = state.now().to_utc(state.utc_offset_ms().unwrap_or(0));
         let rules = |item: &ItemId| ItemRules::read(&state, item, Day::of(now).0);
-        let (requests, _) = book.review(rules, now, usize::MAX);
+        let (mut requests, _) = book.review(rules, now, usize::MAX);
         if !requests.is_empty() {
             sent += requests.len();
+            let lookup =
+                Command::ArchiveLookup(ArchiveLookup::new(state.archive_bounds().covered, Vec::new()));
+            requests.push(Request { command: lookup, key: None, actor: None });
             entries = vec![Entry { requests, ..Entry::default() }];
             continue;
         }
