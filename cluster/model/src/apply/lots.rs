@@ -117,7 +117,7 @@ impl Inventory {
         let mut found = Vec::<RowLots>::new();
         let mut add = |row: RowKey, lots: Vec<(Lot, u64)>| match found.iter_mut().find(|it| it.row == row) {
             Some(known) => {
-                known.lots.extend(lots.into_iter().take(MAX_LOTS.saturating_sub(known.lots.len())))
+                known.lots.extend(lots.into_iter().take(MAX_LOTS.saturating_sub(known.lots.len())));
             }
             None if lots.is_empty() => {}
             None => found.push(RowLots { row, lots }),

@@ -12,6 +12,8 @@ use crate::{
     Rerouting, RowKey, RunId, StoreEventKind, StoreId,
 };
 
+type NamedGoods = Vec<(ItemRef, Quantity)>;
+
 /// What a request states besides its command.
 pub struct Envelope<'a> {
     pub by: Attribution<'a>,
@@ -162,7 +164,7 @@ impl Command {
     }
 
     /// The store and the goods of a fact or a store event, as they were named, and how their quantities are read. A count has none.
-    pub(crate) fn reported_goods(&self) -> Option<(&StoreId, Vec<(ItemRef, Quantity)>, QtyRule)> {
+    pub(crate) fn reported_goods(&self) -> Option<(&StoreId, NamedGoods, QtyRule)> {
         let (store, named, kind) = match self.plain() {
             Self::StoreEvent(event) => match &event.kind {
                 StoreEventKind::Scan { code, kind } => (&event.store, ItemRef::Code(code.clone()), *kind),

@@ -274,7 +274,7 @@ impl Replay {
                 }
             }
             MarkKind::Merge => {
-                mark.cargo.iter().for_each(|cargo| self.shelf.name(cargo, cargo.max, Flow::TransferredIn))
+                mark.cargo.iter().for_each(|cargo| self.shelf.name(cargo, cargo.max, Flow::TransferredIn));
             }
             // Reporters of an order's goods may name the same units, so only the largest of their totals is certain.
             MarkKind::Sale(Some(reporter)) => {

@@ -29,10 +29,10 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
                 waiting.push_back(record);
             }
             "BLOCKED" if record["lot"] != GOOD_LOT && waiting.pop_front_if(is_covered).is_some() => {
-                report.lot_blocks += 1
+                report.lot_blocks += 1;
             }
             "BLOCKED" | "RELEASED" => {
-                report.violation("lot block", format_args!("no arrival accounts for {record}"))
+                report.violation("lot block", format_args!("no arrival accounts for {record}"));
             }
             _ => {}
         }

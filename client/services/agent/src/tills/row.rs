@@ -24,6 +24,7 @@ const MAX_TEXT_BYTES: usize = 256;
 pub type Fields = Map<String, Value>;
 
 #[derive(Debug, Clone)]
+#[allow(clippy::large_enum_variant, reason = "nearly every row is an event, so a box would save nothing")]
 pub enum Row {
     Event(TillEvent),
     Invalid { text: String, reason: String },

@@ -79,7 +79,7 @@ impl Selection {
             replica.read(|it| {
                 lots.extend(
                     rows.iter().flat_map(|row| row.lots(self.expires_by, self.shows_costs.then_some(it))),
-                )
+                );
             });
         }
         lots.sort_by_key(|lot| (lot.expires_on.is_none(), lot.expires_on));

@@ -39,7 +39,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
         }
         let pid = holdfast.pid(holdfast.leader).during("the leader")?;
         for (list, member) in LISTS {
-            let mut series = Series::new(&name(list, chain), "µs");
+            let mut series = Series::new(name(list, chain), "µs");
             for _ in 0..config.rounds {
                 until_idle(&[pid]).await;
                 let (end, before, mut lists) =
