@@ -268,8 +268,11 @@ fn a_recall_blocks_what_may_be_left_and_what_arrives_later() {
     assert_eq!(chain.review(), [26, 15, 9]);
 }
 
-/// A history in which shoppers take any unit, with the true shelves at its end. Each element is a run of commands that stay in order.
-fn history(rng: &mut fastrand::Rng) -> (Vec<Vec<(&'static str, Value)>>, [Vec<usize>; 3]) {
+/// Batch commands that stay in order.
+type Run = Vec<(&'static str, Value)>;
+
+/// A history in which shoppers take any unit, with the true shelves at its end.
+fn history(rng: &mut fastrand::Rng) -> (Vec<Run>, [Vec<usize>; 3]) {
     let (mut runs, mut shelves) = (Vec::new(), [const { Vec::<usize>::new() }; 3]);
     let named = |lot: usize, qty: usize| json!({"lot": format!("L{lot}"), "expiresOn": date(100 + lot as i32 % 7), "qty": qty});
     for hour in 2..60 {
