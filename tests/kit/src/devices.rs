@@ -14,8 +14,10 @@ pub const PHONE_COPY: Request =
     Request("GET /feed?storeId={store}&copy=rows,items,orders,transfers,blocks,stocktakes,activity");
 /// The transfers that are requested from a phone's store.
 const REQUESTED: Request = Request("GET /transfers?fromStoreId={store}&status=REQUESTED&limit=1000");
+/// The items and lots whose sale is stopped. An agent polls them.
+pub const OFF_SALE: Request = Request("GET /off-sale");
 /// What a phone reads whenever its copy becomes current, because the stream only signals changes of these.
-pub const PHONE_REREADS: [Request; 2] = [REQUESTED, Request("GET /off-sale")];
+pub const PHONE_REREADS: [Request; 2] = [REQUESTED, OFF_SALE];
 /// The stores that a phone can send goods to. It reads them at most once an hour, unless staff are sending goods.
 pub const DIRECTORY: Request = Request("GET /store-directory?limit=1000");
 /// The chain's time zone, which a phone reads once.
@@ -72,7 +74,7 @@ impl Device {
                 [&[STATUS, PHONE_COPY, DIRECTORY, TIME_ZONE, COUNT_LIST, DATE_LIST][..], &PHONE_REREADS]
                     .concat()
             }
-            Self::Agent => vec![STATUS, AGENT_COPY, HEARTBEAT, EVENTS],
+            Self::Agent => vec![STATUS, AGENT_COPY, OFF_SALE, HEARTBEAT, EVENTS],
         }
     }
 

@@ -35,6 +35,7 @@ pub const LAUNCH_BUYER_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The timers of the real agent.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
+pub const RECALL_INTERVAL: Duration = Duration::from_secs(20);
 pub const AGENT_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 pub const AGENT_CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use holdfast_kit::devices::AGENT_COPY;
+use holdfast_kit::devices::{AGENT_COPY, OFF_SALE};
 use holdfast_sdk::api::Heartbeat;
 use holdfast_sdk::model::{Reference, StoreId};
 use holdfast_sdk::{Client, Options};
@@ -22,7 +22,8 @@ use crate::parts::chain::data::{item_id, now};
 use crate::parts::chain::shelves::Shelves;
 use crate::parts::chain::wire::{Caller, sdk_cause};
 use crate::parts::chain::workload::{
-    AGENT_CONNECT_TIMEOUT, AGENT_PROBE_INTERVAL, BASKET_INTERVAL, BASKET_LINES, HEARTBEAT_INTERVAL, Size,
+    AGENT_CONNECT_TIMEOUT, AGENT_PROBE_INTERVAL, BASKET_INTERVAL, BASKET_LINES, HEARTBEAT_INTERVAL,
+    RECALL_INTERVAL, Size,
 };
 
 /// Like a real agent, a light one has one request in flight, and sends the events that have waited in one batch.
@@ -67,7 +68,14 @@ async fn run(agent: Arc<Connection>, link: Arc<Link>) {
             world.count("heartbeat", client.heartbeat(&store.id, heartbeat).await.map_err(sdk_cause));
         }
     };
-    tokio::join!(heartbeats, agent.follow_copy("agent's copy", AGENT_COPY, &store.agent_token));
+    let recalls = async {
+        let mut timer = timer(RECALL_INTERVAL);
+        loop {
+            timer.tick().await;
+            world.count("agent's recalled lots", agent.caller.get(&agent.url(OFF_SALE)).await);
+        }
+    };
+    tokio::join!(heartbeats, recalls, agent.follow_copy("agent's copy", AGENT_COPY, &store.agent_token));
 }
 
 /// Takes a basket off a store's shelves, and returns the till's events.
