@@ -7,9 +7,9 @@ use holdfast_http::response::{HandlerResult, JSON, malformed, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::api::routes::{
     Access, AvailabilityRoute, BatchRoute, CatalogRoute, ClusterRoute, CountListRoute, DiagnosisRoute,
-    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LotRoute, MovementRoute, OrderRoute, PeriodRoute, RegistryRoute,
-    ReportRoute, RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute, StocktakeRoute,
-    StoreListRoute, StoreRoute, TransferRoute,
+    EnrolmentRoute, GroupRoute, HoldRoute, KeyRoute, LotRoute, MovementRoute, OrderRoute, PeriodRoute,
+    RegistryRoute, ReportRoute, RunChangeRoute, SecretRoute, SettingsRoute, StockReportRoute, StockRoute,
+    StocktakeRoute, StoreListRoute, StoreRoute, TransferRoute,
 };
 use holdfast_sdk::api::writes;
 use holdfast_sdk::api::{ErrorCode, PROBLEM_JSON, Problem, access, header};
