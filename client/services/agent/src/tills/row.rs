@@ -51,7 +51,7 @@ pub enum Quantities {
     Whole,
 }
 
-/// What a row says about its lots.
+/// The lot data of a row.
 #[derive(Debug, Clone, Default)]
 pub struct RowLots {
     /// The lot of all its units.

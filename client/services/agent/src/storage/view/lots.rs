@@ -22,7 +22,7 @@ impl View {
         })
     }
 
-    /// What `text` says about its lot, if it is the GS1 label of a known item.
+    /// The lot and expiry date in `text`, if it is the GS1 label of a known item.
     pub fn label(&self, text: &str, is_code: bool, now_ms: i64) -> rusqlite::Result<Option<LabelLot>> {
         let Some(lot) = self.lot_on(text, is_code)? else { return Ok(None) };
         let Some(found) = self.scan(text, is_code, None)? else { return Ok(None) };
