@@ -174,9 +174,9 @@ async fn occurred_at_needs_no_event_id_and_appears_in_movements_with_the_receipt
     let export = shop.cli(&["export", "movements"]);
     let later_columns = "committed,blocked,lowStockAt,signals,incoming,fulfillmentId,refundId,returnId,lines,\
                          reversesSeq,reversedKind,alreadyCounted,firstSeq,corrects,reasonCode,runId,bookEntry,counted,superseded,\
-                         staff,preordered,signalBasis,editId,storeIds,sellable,reporter,cost,deficit";
+                         staff,preordered,signalBasis,editId,storeIds,sellable,reporter,cost,deficit,lot,expiresOn,lots";
     assert!(export.contains(&format!(",occurredAt,receiptKind,{later_columns}\n")), "{export}");
-    assert!(export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,,,,,,,,,,,,,,,,,11,,,\n"), "{export}");
+    assert!(export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,,,,,,,,,,,,,,,,,11,,,,,,\n"), "{export}");
 
     for body in [json!({"qty": 1, "eventId": "e"}), json!({"qty": 1, "occurredAt": "2024-01-31T00:30:00"})] {
         let refused = shop.node.post(&path("A", "/sale"), body).await.expect_problem(400, "malformed");
