@@ -64,10 +64,13 @@ export const blockWithout = (block, line, qty) => ({
   lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)),
 });
 
-/** @type {(response: { outcomes: { body: Row }[] }) => string} */
+/**
+ * Words the balance after a batch's last command on a row. Commands on a block, an order or a delivery may follow that one.
+ * @type {(response: { outcomes: { body: Row }[] }) => string}
+ */
 export function onHandAfter({ outcomes }) {
-  const { onHand, itemId } = outcomes[outcomes.length - 1].body;
-  return text.onHandAfter({ qty: amount(onHand, itemId) });
+  const row = outcomes.findLast(({ body }) => "onHand" in body)?.body;
+  return row ? text.onHandAfter({ qty: amount(row.onHand, row.itemId) }) : "";
 }
 
 /**

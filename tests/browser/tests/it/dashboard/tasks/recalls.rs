@@ -170,7 +170,7 @@ async fn a_return_during_a_recall_is_blocked_until_it_is_undone() {
     assert_eq!(balance("TEA").await, json!([8, 3]));
     page.click("[aria-label^='Undo: ']").await;
     page.fill("dialog [name=reason]", "wrong item").await;
-    page.save("undid").await;
+    page.save("for TEA. 5 on hand").await;
     assert_eq!(balance("TEA").await, json!([5, 0]));
 
     page.scan_at_full_speed("SET").await;
