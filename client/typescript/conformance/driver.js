@@ -8,7 +8,8 @@ import { Client, RefusedError } from "holdfast-sdk";
  * @typedef {{ op: "receive", reference: string, storeId: string, itemId: string, qty: number }} ReceiveOperation
  */
 
-const client = Client.fromEnv({ callTimeoutMs: 60_000, coalesce: process.argv.includes("--coalesce") });
+const options = process.argv.includes("--coalesce") ? {} : { coalesce: false };
+const client = Client.fromEnv({ callTimeoutMs: 60_000, ...options });
 
 /** @param {object} event */
 const print = (event) => console.log(JSON.stringify(event));

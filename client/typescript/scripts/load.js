@@ -3,8 +3,8 @@
 import { createInterface } from "node:readline";
 import { Client, RefusedError } from "holdfast-sdk";
 
-const plain = Client.fromEnv();
-const coalescing = Client.fromEnv({ coalesce: true });
+const plain = Client.fromEnv({ coalesce: false });
+const coalescing = Client.fromEnv();
 
 /** @param {{ coalesce: boolean, callers: number, seconds: number, rows: number }} round */
 async function run({ coalesce, callers, seconds, rows }) {

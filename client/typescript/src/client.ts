@@ -60,7 +60,7 @@ export class Client extends Methods {
     block: (hold: api.Hold) => Result | PromiseLike<Result>,
     options: WithHoldOptions = {},
   ): Promise<Result> {
-    return withHold(this, request, block, options);
+    return withHold(this, this.cluster.coalescer, request, block, options);
   }
 
   /** Places an order for `lines`, or for the cart `fromHoldId`. A second checkout of one cart returns the same order. */

@@ -45,12 +45,12 @@ export class Cluster {
   readonly #config: Config;
   readonly #hedger = new Hedger();
   readonly #inFlight: Semaphore;
-  readonly #coalescer: Coalescer | undefined;
   /** Aborts when the client is closed. */
   readonly closed = new Scope();
   readonly attemptTimeoutMs: number;
   readonly nodes: Nodes;
   readonly transport: Transport;
+  readonly coalescer: Coalescer | undefined;
   readonly discovery: Discovery;
 
   constructor(config: Config) {
@@ -59,7 +59,7 @@ export class Cluster {
     this.attemptTimeoutMs = config.attemptTimeoutMs;
     this.nodes = new Nodes(config.seeds);
     this.transport = new Transport(config);
-    this.#coalescer = config.coalesce ? new Coalescer(this.transport) : undefined;
+    this.coalescer = config.coalesce ? new Coalescer(this.transport) : undefined;
     this.discovery = new Discovery(this.nodes, this.transport, config.connectTimeoutMs, this.closed);
   }
 
@@ -266,8 +266,8 @@ export class Cluster {
       const request = { method: call.method, path: call.path, body: call.body, headers, newConnection };
       // A hedged copy must not queue behind the request that it is meant to overtake. A write that is not idempotent
       // neither hedges nor fails over, so it would keep a shared request open on a paused node.
-      const response = await (this.#coalescer && isFirst && call.kind === "idempotent"
-        ? this.#coalescer.send(address, request, performance.now() + timeoutMs, scope.signal)
+      const response = await (this.coalescer && isFirst && call.kind === "idempotent"
+        ? this.coalescer.send(address, request, performance.now() + timeoutMs, scope.signal)
         : this.transport.send(address, request, scope.signal));
       const attempt = classify(address, response, await response.text());
       if (attempt.kind === "done") this.nodes.responded(address, attempt.leader);

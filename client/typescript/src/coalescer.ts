@@ -1,7 +1,8 @@
-// Sends the concurrent writes of a client with `coalesce` in one `POST /calls`. It stands in for the transport during one
-// attempt: it never retries, and each write gets the response that it would have got alone.
+// Sends concurrent writes in one `POST /calls`. It stands in for the transport during one attempt: it never retries, and
+// each write gets the response that it would have got alone.
 //
-// It has no timers. Each attempt keeps its own timeout, failover and hedging, whether it is queued or in flight, and a
+// A write that finds its lane idle goes at once, as a plain request. Others queue until a request of that lane ends, or
+// for `MAX_QUEUE_MS`. Each attempt keeps its own timeout, failover and hedging, whether it is queued or in flight, and a
 // shared request is closed once no attempt waits for it. A paused node therefore stalls no call for longer than usual.
 import { platform } from "#platform";
 import { type WireCall, decodeAnswers, encodeCalls } from "./calls-codec.js";
@@ -19,12 +20,24 @@ const MAX_CALLS = 1000;
  */
 const MAX_PART_BYTES = 2048;
 
-/** How long a server without `POST /calls` gets direct requests. It may be upgraded or reconfigured in the meantime. */
+/** The longest wait for a request in flight, so that a slow call does not hold up the queue. */
+const MAX_QUEUE_MS = 2;
+
+/** How long a lane that may not use `POST /calls` gets plain requests. Its server may be reconfigured in the meantime. */
 const UNSUPPORTED_MS = 600_000;
 
 /** The writes that take one log entry and no other wait. A response is as slow as its slowest call, so others go alone. */
-const QUICK_WRITE =
-  /^\/(inventory|holds|blocks|orders|transfers|movements|catalog|groups|stores\/[^/]+\/heartbeat|stocktakes\/[^/]+\/tallies)([/?]|$)/;
+const QUICK_ROUTE =
+  /^\/(inventory|holds|blocks|orders|transfers|groups|admin\/newSKU|stores\/[^/]+\/heartbeat|stocktakes\/[^/]+\/tallies)([/?]|$)/;
+
+/** A count waits for a look-up in the ledger. */
+const COUNT_ROUTE = /\/count(\?|$)/;
+
+/** A write that names a lot, a date or a label can wait for the node to review the item's lots. */
+const LOT_MEMBER = /"(lots?|expiresOn|code)":/;
+
+/** These refuse one request, for its token or for a proxy's limit on its size, and say nothing about the route. */
+const TRANSIENT_REFUSALS = new Set([401, 413]);
 
 /** The attempt ended while it was queued or connecting, so it was not applied, and it says nothing about the node's health. */
 export class NeverSent extends Error {}
@@ -47,17 +60,24 @@ interface SharedRequest {
   sent: Waiter[] | undefined;
 }
 
-/** The calls that can share a request: those to one node with one credential. It exists only while it has calls. */
+/** The calls that can share a request: those to one node with one credential. It exists only while it has requests. */
 interface Lane {
+  key: string;
   node: string;
   credentials: Record<string, string>;
   /** In order of arrival. */
   queue: Set<Waiter>;
+  requestsInFlight: number;
+  /** Runs from the arrival of the first queued call. */
+  timer: ReturnType<typeof setTimeout> | undefined;
 }
 
 export class Coalescer {
   readonly #lanes = new Map<string, Lane>();
+  /** By the lane's key. */
   readonly #unsupportedUntil = new Map<string, number>();
+  /** The shared requests in flight, each with its end. */
+  readonly #requests = new Map<SharedRequest, Promise<void>>();
 
   constructor(private readonly transport: Transport) {}
 
@@ -68,92 +88,140 @@ export class Coalescer {
   send(node: string, request: HttpRequest, deadline: number, signal: Signal): Promise<HttpResponse> {
     const { method, path, body } = request;
     const { authorization, ...headers } = request.headers ?? {};
-    if (typeof body !== "string" || !isEligible(path, headers, body) || this.#isUnsupported(node)) {
+    const key = `${node} ${authorization ?? ""}`;
+    if (typeof body !== "string" || !isEligible(path, headers, body) || this.#isUnsupported(key)) {
       return this.transport.send(node, request, signal);
     }
     if (signal.aborted) return Promise.reject(new NeverSent(messageOf(signal.reason)));
-    const { queue } = this.#lane(node, authorization);
+    const lane = this.#lanes.get(key);
+    if (!lane) {
+      const credentials: Lane["credentials"] = authorization === undefined ? {} : { authorization };
+      const idle: Lane = { key, node, credentials, queue: new Set(), requestsInFlight: 0, timer: undefined };
+      this.#lanes.set(key, idle);
+      return this.#sendPlain(idle, request, signal);
+    }
+    lane.timer ??= setTimeout(() => this.#flush(lane), MAX_QUEUE_MS);
     return new Promise((resolve, reject) => {
       const call = { method, path, headers, body };
       const waiter: Waiter = { call, deadline, signal, shared: undefined, resolve, reject };
-      queue.add(waiter);
+      lane.queue.add(waiter);
       // The signal belongs to this attempt alone, so the listener needs no removal.
-      signal.addEventListener("abort", () => abandon(waiter, queue));
+      signal.addEventListener("abort", () => abandon(waiter, lane.queue));
     });
   }
 
-  #isUnsupported(node: string): boolean {
-    const until = this.#unsupportedUntil.get(node);
+  /**
+   * Waits for the requests that carry an aborted write and stay open for other calls. Until they end, a node can still
+   * apply that write, even after one that is meant to undo it.
+   */
+  async awaitAbandoned(): Promise<void> {
+    const open = [...this.#requests].filter(([{ sent }]) => sent?.some(({ signal }) => signal.aborted));
+    await Promise.all(open.map(([, end]) => end));
+  }
+
+  #isUnsupported(key: string): boolean {
+    const until = this.#unsupportedUntil.get(key);
     return until !== undefined && performance.now() < until;
   }
 
-  #lane(node: string, authorization: string | undefined): Lane {
-    const key = `${node} ${authorization ?? ""}`;
-    let lane = this.#lanes.get(key);
-    if (!lane) {
-      lane = { node, credentials: authorization === undefined ? {} : { authorization }, queue: new Set() };
-      this.#lanes.set(key, lane);
-      void this.#drain(key, lane);
-    }
-    return lane;
+  #markUnsupported({ key }: Lane): void {
+    const now = performance.now();
+    // Each new token is a new lane.
+    for (const [other, until] of this.#unsupportedUntil) if (until <= now) this.#unsupportedUntil.delete(other);
+    this.#unsupportedUntil.set(key, now + UNSUPPORTED_MS);
   }
 
-  async #drain(key: string, lane: Lane): Promise<void> {
-    for (;;) {
-      // Callers that started together, or have just got their responses, can add their calls first.
-      await platform.yieldTurn();
-      if (lane.queue.size === 0) break;
+  /** Sends every queued call. */
+  #flush(lane: Lane): void {
+    clearTimeout(lane.timer);
+    lane.timer = undefined;
+    while (lane.queue.size > 0) {
       const waiters = dequeue(lane.queue);
-      if (this.#isUnsupported(lane.node)) this.#sendDirectly(lane, waiters);
-      else if (waiters.length > 0) await this.#sendTogether(lane, waiters);
+      if (waiters.length < 2 || this.#isUnsupported(lane.key)) this.#sendEach(lane, waiters);
+      else void this.#sendShared(lane, waiters);
     }
-    this.#lanes.delete(key);
+    if (lane.requestsInFlight === 0) this.#lanes.delete(lane.key);
   }
 
-  /** Settles every waiter, and never rejects. */
-  async #sendTogether(lane: Lane, waiters: Waiter[]): Promise<void> {
-    const shared: SharedRequest = { controller: new Scope(), waiting: waiters.length, sent: undefined };
-    for (const waiter of waiters) waiter.shared = shared;
-    try {
-      const body = (): Uint8Array => {
-        shared.sent = waiters.filter((waiter) => !waiter.signal.aborted && stampTimeLeft(waiter));
-        return encodeCalls(shared.sent.map(({ call }) => call));
-      };
-      const request = { method: "POST", path: "/calls", headers: lane.credentials, body };
-      const response = await this.transport.send(lane.node, request, shared.controller.signal);
-      const { status } = response;
-      const sent = shared.sent ?? [];
-      if (status >= 200 && status < 300) {
-        for (const [i, answer] of decodeAnswers(await bytesOf(response), sent.length).entries()) {
-          sent[i]?.resolve(buffered(answer.status, { get: (name) => answer.headers.get(name) ?? null }, answer.body));
-        }
-        return;
-      }
-      const whole = buffered(status, response.headers, await response.text());
-      // The order and sync services answer 403 for a route that they lack, unless the caller is an admin.
-      const lacksRoute = status === 403 || status === 404 || status === 405;
-      if (lacksRoute) this.#unsupportedUntil.set(lane.node, performance.now() + UNSUPPORTED_MS);
-      // A proxy may limit a body to less than a node does, and would accept each call alone.
-      if (lacksRoute || status === 413) this.#sendDirectly(lane, sent);
-      else for (const waiter of sent) waiter.resolve(whole);
-    } catch (error) {
-      for (const waiter of waiters) waiter.reject(error);
-    }
+  /** Ends a request. If `yields`, the callers that it has served can add their next calls to the queue first. */
+  async #release(lane: Lane, yields: boolean): Promise<void> {
+    if (yields) await platform.yieldTurn();
+    lane.requestsInFlight--;
+    this.#flush(lane);
   }
 
-  #sendDirectly({ node, credentials }: Lane, waiters: Waiter[]): void {
+  #sendPlain(lane: Lane, request: HttpRequest, signal: Signal): Promise<HttpResponse> {
+    const response = this.transport.send(lane.node, request, signal);
+    lane.requestsInFlight++;
+    const release = (): Promise<void> => this.#release(lane, lane.queue.size > 0);
+    response.then(release, release);
+    return response;
+  }
+
+  #sendEach(lane: Lane, waiters: Waiter[]): void {
     for (const waiter of waiters) {
       if (waiter.signal.aborted || !stampTimeLeft(waiter)) continue;
-      const request = { ...waiter.call, headers: { ...waiter.call.headers, ...credentials } };
-      waiter.resolve(this.transport.send(node, request, waiter.signal));
+      const request = { ...waiter.call, headers: { ...waiter.call.headers, ...lane.credentials } };
+      waiter.resolve(this.#sendPlain(lane, request, waiter.signal));
     }
   }
+
+  async #sendShared(lane: Lane, waiters: Waiter[]): Promise<void> {
+    const shared: SharedRequest = { controller: new Scope(), waiting: waiters.length, sent: undefined };
+    for (const waiter of waiters) waiter.shared = shared;
+    lane.requestsInFlight++;
+    const end = this.#exchange(lane, shared, waiters).catch((error: unknown) => {
+      for (const waiter of waiters) waiter.reject(error);
+    });
+    this.#requests.set(shared, end);
+    await end;
+    this.#requests.delete(shared);
+    await this.#release(lane, true);
+  }
+
+  async #exchange(lane: Lane, shared: SharedRequest, waiters: Waiter[]): Promise<void> {
+    const body = (): Uint8Array => {
+      shared.sent = waiters.filter((waiter) => !waiter.signal.aborted && stampTimeLeft(waiter));
+      return encodeCalls(shared.sent.map(({ call }) => call));
+    };
+    const request = { method: "POST", path: "/calls", headers: lane.credentials, body };
+    const response = await this.transport.send(lane.node, request, shared.controller.signal);
+    const { status } = response;
+    const sent = shared.sent ?? [];
+    if (status >= 200 && status < 300) {
+      const bytes = await bytesOf(response);
+      try {
+        for (const [i, answer] of decodeAnswers(bytes, sent.length).entries()) {
+          sent[i]?.resolve(buffered(answer.status, { get: (name) => answer.headers.get(name) ?? null }, answer.body));
+        }
+      } catch (error) {
+        // A gateway may serve a page of its own for any path that it does not know.
+        this.#markUnsupported(lane);
+        throw error;
+      }
+      return;
+    }
+    const whole = buffered(status, response.headers, await response.text());
+    if (appliesToEachCall(status)) return sent.forEach((waiter) => waiter.resolve(whole));
+    if (!TRANSIENT_REFUSALS.has(status)) this.#markUnsupported(lane);
+    this.#sendEach(lane, sent);
+  }
+}
+
+/**
+ * Whether each call would have got this status of a shared request by itself. After any other, no call was applied, and only
+ * its plain request tells its outcome: the order service, for one, responds with 403 or 404 to a route that it lacks.
+ */
+function appliesToEachCall(status: number): boolean {
+  return status === 307 || status === 408 || status === 429 || (status >= 500 && status !== 501);
 }
 
 function isEligible(path: string, headers: Record<string, string>, body: string): boolean {
   let head = path;
   for (const name in headers) head += name + headers[name];
-  return QUICK_WRITE.test(path) && fits(head) && fits(body);
+  // A quoted key costs the leader a round trip to a quorum.
+  const mayWait = COUNT_ROUTE.test(path) || headers["idempotency-key"]?.startsWith('"') === true;
+  return QUICK_ROUTE.test(path) && !mayWait && fits(head) && fits(body) && !LOT_MEMBER.test(body);
 }
 
 /** A UTF-16 code unit takes one to three bytes, so most texts need no encoding to tell. */

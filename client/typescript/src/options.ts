@@ -30,7 +30,8 @@ export interface ClientOptions {
   maxConcurrentRequests?: number | undefined;
   /**
    * Sends concurrent small writes together in one request, which raises throughput. Each keeps its own outcome, timeout
-   * and retries. The default is false. In an edge runtime, do not set it on a client that requests share.
+   * and retries. The default is true, except in the core and in edge runtimes, where a client that serves several incoming
+   * requests must not set it.
    */
   coalesce?: boolean | undefined;
 }
@@ -100,7 +101,7 @@ export function resolveOptions(options: ClientOptions): Config {
   if (!Number.isInteger(maxConcurrentRequests) || maxConcurrentRequests < 1) {
     throw new InvalidArgumentError(`maxConcurrentRequests must be a positive integer, got ${maxConcurrentRequests}`);
   }
-  const { coalesce = false } = options;
+  const { coalesce = !platform.mayBeEdge() } = options;
   if (typeof coalesce !== "boolean") throw new InvalidArgumentError(`coalesce must be a boolean, got ${typeof coalesce}`);
   return {
     maxConcurrentRequests,

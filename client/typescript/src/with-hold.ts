@@ -1,5 +1,6 @@
 // Holds stock for the duration of a block of code.
 import { platform } from "#platform";
+import type { Coalescer } from "./coalescer.js";
 import {
   ConflictError,
   HoldfastError,
@@ -37,6 +38,7 @@ const SOLD_OR_ORDERED: readonly ErrorCode[] = ["hold_confirmed", "hold_of_order"
 
 export async function withHold<Result>(
   client: HoldClient,
+  coalescer: Coalescer | undefined,
   request: NewHold,
   block: (hold: Hold) => Result | PromiseLike<Result>,
   { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
@@ -52,7 +54,10 @@ export async function withHold<Result>(
   };
   const hold = await client.hold(request, { ...options, signal }).catch(async (error: unknown) => {
     // The hold may exist, and the block will not run.
-    if (error instanceof OutcomeUnknownError && error.ids.holdId !== undefined) await release(error.ids.holdId);
+    if (error instanceof OutcomeUnknownError && error.ids.holdId !== undefined) {
+      if (signal?.aborted) await coalescer?.awaitAbandoned();
+      await release(error.ids.holdId);
+    }
     throw error;
   });
   const { holdId } = hold;

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import http from "node:http";
 import { syncBuiltinESMExports } from "node:module";
 import { type TestContext, describe, test } from "node:test";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import * as sdk from "holdfast-sdk";
 import * as core from "holdfast-sdk/core";
-import { type SharedRequest, coalescingNode, encodeAnswers } from "./support/calls.ts";
+import { type WriteRequest, coalescingNode, encodeAnswers } from "./support/calls.ts";
 import { clientOf, environment, newStore } from "./support/cluster.ts";
 import {
+  type Reply,
   connect,
   failure,
   hang,
@@ -22,12 +22,12 @@ import {
 } from "./support/servers.ts";
 
 /** No attempt times out unless a test makes it. */
-const PATIENT = { coalesce: true, attemptTimeoutMs: 60_000, callTimeoutMs: 120_000, connectTimeoutMs: 30_000 };
+const PATIENT = { attemptTimeoutMs: 60_000, callTimeoutMs: 120_000, connectTimeoutMs: 30_000 };
 
 const reserve = (client: sdk.Client, itemId: string, options?: sdk.WriteOptions) =>
   client.reserve("S1", itemId, { qty: 1 }, options);
-const itemsOf = ({ calls }: SharedRequest) => calls.map(({ path }) => path.split("/")[4]);
-const identitiesOf = ({ calls }: SharedRequest) =>
+const itemsOf = ({ calls }: WriteRequest) => calls.map(({ path }) => path.split("/")[4]);
+const identitiesOf = ({ calls }: WriteRequest) =>
   calls.map(({ body, headers }) => body + headers["idempotency-key"]).sort();
 
 /** Returns a function that moves the SDK's clock forward, without firing its timers. */
@@ -38,48 +38,84 @@ function clockOf(t: TestContext): (ms: number) => void {
   return (ms) => void (offsetMs += ms);
 }
 
-/** Calls that start together are sent together, unless they first have to wait for a probe. */
+/** Resolves once the calls that have started are queued or sent, and before any timer can fire. */
+const queued = (): Promise<void> => Promise.resolve().then(() => new Promise((resolve) => process.nextTick(resolve)));
+
+/** Calls that start together are queued together, unless they first have to wait for a probe. */
 async function connected(t: TestContext, endpoints: string | string[], options: Partial<sdk.ClientOptions> = {}) {
   const client = connect(t, endpoints, { ...PATIENT, ...options });
   await client.request("GET /config");
   return client;
 }
 
-/** Opens a lane: `first` is in flight as `request`, so further calls queue. */
-async function busyLane(t: TestContext, options: Partial<sdk.ClientOptions> = {}) {
-  const node = await coalescingNode(t);
+/** Starts a call that ends when the client is closed. It must clear its timers before the next test mocks them. */
+function occupyLane(t: TestContext, client: sdk.Client): Promise<unknown> {
+  const call = reserve(client, "first");
+  const settled = Promise.allSettled([call]);
+  t.after(() => settled);
+  return call;
+}
+
+/** `first` is in flight as `request`, so further calls queue. */
+async function busyLane(t: TestContext, options: Partial<sdk.ClientOptions> = {}, whole?: Reply) {
+  const node = await coalescingNode(t, undefined, whole);
   const client = await connected(t, node.address, options);
-  const first = reserve(client, "first");
+  const first = occupyLane(t, client);
   return { node, client, first, request: await node.next() };
 }
 
-// The core may hedge at any time on a loaded machine. Its copies get no response here, so they change no outcome.
-for (const [name, build] of [["Node.js", sdk], ["the core", core]] as const) {
+type Node = Awaited<ReturnType<typeof coalescingNode>>;
+
+/** Responds to the next `count` calls, in whichever requests they arrive, and returns those requests. */
+async function answerNext(node: Node, count: number, answerOf?: Parameters<WriteRequest["answer"]>[0]) {
+  const requests: WriteRequest[] = [];
+  while (requests.flatMap(itemsOf).length < count) {
+    const request = await node.next();
+    request.answer(answerOf);
+    requests.push(request);
+  }
+  return requests;
+}
+
+const urlsOf = (requests: WriteRequest[]) => requests.map(({ request }) => request.url);
+const plainUrl = (itemId: string) => `/inventory/S1/items/${itemId}/reserve`;
+
+for (const [name, build, options] of [["Node.js", sdk, {}], ["the core", core, { coalesce: true }]] as const) {
   describe(name, () => {
+    /** No timer fires unless the test ticks, so the core sends no hedged copies. */
     async function setUp(t: TestContext) {
+      t.mock.timers.enable({ apis: ["setTimeout", "setInterval"] });
       const node = await coalescingNode(t);
-      const client = new build.Client({ endpoints: node.address, apiKey: "secret", ...PATIENT });
+      const client = new build.Client({ endpoints: node.address, apiKey: "secret", ...PATIENT, ...options });
       t.after(() => client.close());
       await client.request("GET /config");
-      return { node, client };
+      const first = reserve(client, "first");
+      return { node, client, first, alone: await node.next() };
     }
 
-    test("calls wait only for the request in flight, and each gets its own response", async (t) => {
-      const { node, client } = await setUp(t);
-      const first = reserve(client, "A");
-      const alone = await node.next();
+    test("a lone caller's calls go as plain requests, without a timer", async (t) => {
+      const { node, client, first, alone } = await setUp(t);
+      alone.answer();
+      await first;
+      const [, requests] = await Promise.all([reserve(client, "A"), answerNext(node, 1)]);
+      assert.deepEqual(urlsOf([alone, ...requests]), [plainUrl("first"), plainUrl("A")]);
+      assert.equal(alone.request.headers.authorization, "Bearer secret");
+    });
+
+    test("calls that wait for a request share the next one, and each gets its own response", async (t) => {
+      const { node, client, first, alone } = await setUp(t);
       const reference = "Köln 🛒";
       const body = { qty: 1, kind: "DELIVERY", reference } as const;
       const options = { idempotencyKey: "k", traceparent: "00-1" };
       const path = { storeId: "Köln", itemId: "B" };
       const receipt = client.request("POST /inventory/{storeId}/items/{itemId}/receive", { path, body }, options);
       const refused = failure(reserve(client, "C"), build.InsufficientStockError);
-      await nextTurn();
+      await queued();
       alone.answer();
       await first;
 
       const together = await node.next();
-      assert.deepEqual([itemsOf(alone), itemsOf(together)], [["A"], ["B", "C"]]);
+      assert.deepEqual(itemsOf(together), ["B", "C"]);
       const { authorization, "content-type": type } = together.request.headers;
       assert.deepEqual([authorization, type], ["Bearer secret", "application/octet-stream"]);
       const call = together.calls[0] ?? assert.fail();
@@ -89,17 +125,38 @@ for (const [name, build] of [["Node.js", sdk], ["the core", core]] as const) {
       assert.deepEqual(names, ["holdfast-redirect", "holdfast-timeout-ms", "idempotency-key", "traceparent"]);
       const long = reference.repeat(7000);
       const headers = { "idempotency-replayed": "true", "holdfast-applied-seq": "7" };
-      together.answer((_, i) =>
-        i === 0 ? { status: 201, headers, body: { long } } : { status: 409, body: problemOf("insufficient_stock", 409) },
-      );
+      const refusal = problemOf("insufficient_stock", 409, { cause: "OWNER_LIMIT", limit: 2 });
+      together.answer((_, i) => (i === 0 ? { status: 201, headers, body: { long } } : { status: 409, body: refusal }));
       assert.deepEqual(await receipt, { body: { long }, status: 201, replayed: true, appliedSeq: 7 });
-      await refused;
+      assert.deepEqual((await refused).problem, refusal);
+    });
+
+    test("calls wait 2 ms for a slow request, and then go beside it", async (t) => {
+      const { node, client, first, alone } = await setUp(t);
+      const calls = [];
+      for (const itemId of ["A", "B"]) {
+        calls.push(reserve(client, itemId));
+        await queued();
+        t.mock.timers.tick(1);
+      }
+      const slow = await node.next();
+      assert.deepEqual(itemsOf(slow), ["A", "B"]);
+
+      const last = reserve(client, "C");
+      await queued();
+      t.mock.timers.tick(2);
+      assert.deepEqual(urlsOf(await answerNext(node, 1)), [plainUrl("C")]);
+      await last;
+      for (const request of [alone, slow]) request.answer();
+      await Promise.all([first, ...calls]);
     });
 
     test("an aborted call leaves the others in flight, and the last one closes the request", async (t) => {
-      const { node, client } = await setUp(t);
+      const { node, client, first, alone } = await setUp(t);
       const [one, other] = [new AbortController(), new AbortController()];
       const [aborted, kept] = [reserve(client, "A", { signal: one.signal }), reserve(client, "B")];
+      await queued();
+      t.mock.timers.tick(2);
       const shared = await node.next();
       assert.deepEqual(itemsOf(shared), ["A", "B"]);
       one.abort();
@@ -107,90 +164,152 @@ for (const [name, build] of [["Node.js", sdk], ["the core", core]] as const) {
       shared.answer();
       await kept;
 
-      const last = reserve(client, "C", { signal: other.signal });
+      const { signal } = other;
+      const last = ["C", "D"].map((item) => failure(reserve(client, item, { signal }), build.OutcomeUnknownError));
+      await queued();
+      alone.answer();
+      await first;
       const abandoned = await node.next();
-      assert.deepEqual(itemsOf(abandoned), ["C"]);
+      assert.deepEqual(itemsOf(abandoned), ["C", "D"]);
       other.abort();
-      await failure(last, build.OutcomeUnknownError);
+      await Promise.all(last);
       await until("the request is closed", () => abandoned.request.isClosed);
     });
   });
 }
 
-test("a client that does not opt in sends each call alone", async (t) => {
+test("a client that opts out, the core and edge runtimes send each call alone", async (t) => {
   const node = await serve(t, json({}));
-  const client = connect(t, node.address, { ...PATIENT, coalesce: undefined });
-  await Promise.all([reserve(client, "A"), reserve(client, "A")]);
-  assert.deepEqual(node.requests.map(({ url }) => url), Array(2).fill("/inventory/S1/items/A/reserve"));
+  const clients = [connect(t, node.address, { coalesce: false }), new core.Client({ endpoints: node.address })];
+  for (const name of ["Deno", "EdgeRuntime", "WebSocketPair"]) {
+    Reflect.set(globalThis, name, {});
+    clients.push(connect(t, node.address));
+    Reflect.deleteProperty(globalThis, name);
+  }
+  for (const client of clients) await Promise.all([1, 2, 3].map(() => reserve(client, "A")));
+  assert.deepEqual(new Set(node.requests.map(({ url }) => url)), new Set([plainUrl("A")]));
   assert.throws(() => connect(t, node.address, { coalesce: "false" as never }), sdk.InvalidArgumentError);
 });
 
-test("reads, large writes and slow routes do not wait for the lane", async (t) => {
-  const node = await coalescingNode(t, json({ results: [], outcomes: [] }));
-  const client = connect(t, node.address, PATIENT);
-  const first = reserve(client, "A");
-  const request = await node.next();
-  await client.row("S1", "A");
-  await client.request("POST /availability", { body: { itemIds: ["A"] } });
-  await client.request("POST /batch", { body: { commands: [] } });
-  await client.request("POST /cluster/snapshot", {}, { idempotent: true });
-  await client.request("PUT /config", { body: {} });
-  await client.postStocktake("T1", { uncounted: "KEEP" });
-  // Fewer than 2,048 characters, but more bytes.
-  await client.receive("S1", "A", { qty: 1, reference: "€".repeat(700) });
-  await reserve(client, "A".repeat(2048));
-  request.answer();
-  await first;
-  assert.deepEqual([node.shared.length, node.requests.length], [1, 9]);
+test("reads, large writes and writes that can wait on the node go alone", async (t) => {
+  const reply = json({ results: [], outcomes: [] });
+  const node = await coalescingNode(t, reply, html(404));
+  const client = await connected(t, node.address);
+  const receive = (more: object, options?: sdk.WriteOptions) => client.receive("S1", "A", { qty: 1, ...more }, options);
+  const calls = [
+    () => client.row("S1", "A"),
+    () => client.request("POST /availability", { body: { itemIds: ["A"] } }),
+    () => client.request("POST /batch", { body: { commands: [] } }),
+    () => client.request("POST /cluster/snapshot", {}, { idempotent: true }),
+    () => client.request("PUT /config", { body: {} }),
+    () => client.postStocktake("T1", { uncounted: "KEEP" }),
+    () => client.count("S1", "A", { counted: 1 }),
+    () => client.stopSale("A", { reason: "recall" }),
+    () => client.putCatalogItem("A", { name: "Mug" }),
+    () => client.request("POST /movements/{seq}/reverse", { path: { seq: 1 }, body: { reason: "mistake" } }),
+    ...["lot", "lots", "expiresOn", "code"].map((name) => () => receive({ [name]: "x" })),
+    () => receive({}, { idempotencyKey: '"k"' }),
+    // Fewer than 2,048 characters, but more bytes.
+    () => receive({ reference: "€".repeat(700) }),
+    () => reserve(client, "A".repeat(2048)),
+  ];
+  for (const call of calls) await Promise.all([call(), call(), call()]);
+  assert.deepEqual(urlsOf(node.writes), []);
+});
+
+test("holds, orders, payments and plain writes to rows share a request", async (t) => {
+  const { node, client } = await busyLane(t);
+  const lines = [{ storeId: "S1", itemId: "A", qty: 1 }];
+  const calls = [
+    client.hold({ lines }),
+    client.confirm("H1"),
+    client.placeOrder({ lines }),
+    client.payOrder("O1", { paymentId: "p1", outcome: "SUCCEEDED" }),
+    client.receive("S1", "count", { qty: 1, reference: '"lot": 1' }),
+  ];
+  assert.deepEqual(urlsOf(await answerNext(node, calls.length)), ["/calls"]);
+  await Promise.all(calls);
 });
 
 test("a request has at most 1,000 calls and 4 MiB", async (t) => {
-  const { node, client, first, request } = await busyLane(t, { maxConcurrentRequests: 2000 });
+  const { node, client } = await busyLane(t, { maxConcurrentRequests: 2000 });
   const body = { qty: 1, reference: "r".repeat(2000) };
-  const calls = Array.from({ length: 1001 }, () => client.receive("S1", "A".repeat(1900), body));
-  await nextTurn();
-  request.answer();
-  for (const count of [1000, 1]) {
-    const shared = await node.next();
-    assert.equal(shared.calls.length, count);
-    assert.ok(shared.request.bytes.length <= 4 << 20);
-    shared.answer(() => ({ body: {} }));
-  }
-  await Promise.all([first, ...calls]);
+  const calls = Array.from({ length: 1002 }, () => client.receive("S1", "A".repeat(1900), body));
+  const requests = await answerNext(node, calls.length, () => ({ body: {} }));
+  assert.deepEqual(new Set(requests.map(({ calls }) => calls.length)), new Set([1000, 2]));
+  for (const { request } of requests) assert.ok(request.bytes.length <= 4 << 20);
+  await Promise.all(calls);
 });
 
 test("a queued call is sent with the time that it has left, or not at all", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
   const advance = clockOf(t);
-  const { node, client, first, request } = await busyLane(t);
-  const controller = new AbortController();
-  const aborted = failure(reserve(client, "aborted", { signal: controller.signal }), sdk.AbortError);
-  const timedOut = failure(reserve(client, "timed-out", { timeoutMs: 20 }), sdk.UnavailableError);
-  const overdue = failure(reserve(client, "overdue", { timeoutMs: 15_000 }), sdk.UnavailableError);
-  const kept = reserve(client, "kept");
-  await nextTurn();
-  controller.abort();
-  await Promise.all([aborted, timedOut]);
-  advance(20_000);
-  request.answer();
+  const { node, client } = await busyLane(t);
+  for (const items of [["A"], ["B", "C"]]) {
+    const controller = new AbortController();
+    const aborted = failure(reserve(client, "aborted", { signal: controller.signal }), sdk.AbortError);
+    const overdue = failure(reserve(client, "overdue", { timeoutMs: 15_000 }), sdk.UnavailableError);
+    const kept = items.map((item) => reserve(client, item));
+    await queued();
+    controller.abort();
+    await aborted;
+    advance(20_000);
+    t.mock.timers.tick(2);
+    const request = await node.next();
+    assert.deepEqual(itemsOf(request), items);
+    const leftMs = Number(request.calls[0]?.headers["holdfast-timeout-ms"]);
+    assert.ok(leftMs > 0 && leftMs <= 40_000, `${leftMs} ms are left`);
+    request.answer();
+    await Promise.all([overdue, ...kept]);
+  }
+});
+
+test("a call that times out in a shared request leaves the others in flight", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const advance = clockOf(t);
+  const { node, client } = await busyLane(t);
+  const hurried = failure(reserve(client, "A", { timeoutMs: 30_000 }), sdk.OutcomeUnknownError);
+  const kept = reserve(client, "B");
+  await queued();
+  t.mock.timers.tick(2);
   const shared = await node.next();
-  assert.deepEqual(itemsOf(shared), ["kept"]);
-  const leftMs = Number(shared.calls[0]?.headers["holdfast-timeout-ms"]);
-  assert.ok(leftMs > 0 && leftMs <= 40_000, `${leftMs} ms are left`);
+  assert.deepEqual(itemsOf(shared), ["A", "B"]);
+  advance(30_000);
+  t.mock.timers.tick(30_000);
+  await hurried;
   shared.answer();
-  await Promise.all([first, overdue, kept]);
+  await kept;
+});
+
+test("the release of an aborted withHold does not overtake its hold", async (t) => {
+  const { node, client } = await busyLane(t);
+  const controller = new AbortController();
+  const lines = [{ storeId: "S1", itemId: "A", qty: 1 }];
+  const held = client.withHold({ lines }, () => assert.fail(), { signal: controller.signal });
+  const [aborted, kept] = [failure(held, sdk.OutcomeUnknownError), reserve(client, "B")];
+  const shared = await node.next();
+  assert.equal(shared.calls.length, 2);
+  controller.abort();
+  await queued();
+  // A release that had been queued would share this call's request.
+  const [, later] = await Promise.all([reserve(client, "C"), answerNext(node, 1)]);
+  assert.deepEqual(urlsOf(later), [plainUrl("C")]);
+  shared.answer();
+  assert.match(urlsOf(await answerNext(node, 1)).join(), /^\/holds\/H-.*\/release$/);
+  await Promise.all([aborted, kept]);
 });
 
 test("closing the client settles the calls in flight and in the queue", async (t) => {
   const { node, client, first } = await busyLane(t);
   const settled = [failure(first, sdk.OutcomeUnknownError), failure(reserve(client, "queued"), sdk.AbortError)];
-  await nextTurn();
+  await queued();
   await client.close();
   await Promise.all(settled);
-  assert.equal(node.shared.length, 1);
+  assert.equal(node.writes.length, 1);
 });
 
 const two = encodeAnswers([{ body: {} }, { body: {} }]);
-const LOSSES: Record<string, (shared: SharedRequest) => unknown> = {
+const LOSSES: Record<string, (shared: WriteRequest) => unknown> = {
   "is lost": ({ response }) => response.destroy(),
   "is truncated": ({ response }) => response.end(two.subarray(0, -1)),
   "has trailing bytes": ({ response }) => response.end(Buffer.concat([two, two])),
@@ -202,81 +321,89 @@ const LOSSES: Record<string, (shared: SharedRequest) => unknown> = {
 
 for (const [what, lose] of Object.entries(LOSSES)) {
   test(`if the response ${what}, every call is retried unchanged and its outcome is unknown`, async (t) => {
-    const node = await coalescingNode(t);
-    const client = await connected(t, node.address);
+    const { node, client } = await busyLane(t);
     const calls = ["A", "B"].map((item) => failure(reserve(client, item), sdk.OutcomeUnknownError));
     const lost = await node.next();
     assert.equal(lost.calls.length, 2);
     lose(lost);
-    const retried = [];
-    while (retried.length < 2) {
-      const shared = await node.next();
-      retried.push(...identitiesOf(shared));
-      // A 403 does not settle an earlier attempt.
-      shared.answer(() => ({ status: 403, body: problemOf("forbidden", 403) }));
-    }
-    assert.deepEqual(retried.sort(), identitiesOf(lost));
+    // A 403 does not settle an earlier attempt.
+    const retried = await answerNext(node, 2, () => ({ status: 403, body: problemOf("forbidden", 403) }));
+    assert.deepEqual(retried.flatMap(identitiesOf).sort(), identitiesOf(lost));
     await Promise.all(calls);
   });
 }
 
-test("each call handles an error of the whole request as its own", async (t) => {
+test("each call follows a redirect of the whole request", async (t) => {
   const leader = await coalescingNode(t);
   const follower = await coalescingNode(t, hang, redirect(`http://${leader.address}/calls`));
-  const tokenProvider = ({ refresh }: { refresh: boolean }) => (refresh ? "new" : "old");
   // While only the follower has responded to a probe, it gets the first request.
   leader.onProbe = hang;
-  const client = await connected(t, [follower.address, leader.address], { tokenProvider });
-  const calls = ["A", "B"].map((item) => failure(reserve(client, item), sdk.AuthError));
-  for (const token of ["old", "new"]) {
-    const shared = await leader.next();
-    assert.deepEqual([itemsOf(shared), shared.request.headers.authorization], [["A", "B"], `Bearer ${token}`]);
-    problem("unauthenticated", 401)(shared.response, shared.request);
-  }
+  const client = await connected(t, [follower.address, leader.address]);
+  void occupyLane(t, client);
+  const calls = ["A", "B"].map((item) => reserve(client, item));
+  assert.deepEqual((await answerNext(leader, 2)).flatMap(itemsOf).sort(), ["A", "B"]);
   await Promise.all(calls);
-  assert.equal(follower.shared.length, 1);
+  assert.deepEqual(follower.writes.map(itemsOf), [["A", "B"]]);
+});
+
+test("after a 401 for the whole request each call refreshes its token", async (t) => {
+  const unauthenticated = problem("unauthenticated", 401);
+  const plain: Reply = (...exchange) =>
+    (exchange[1].headers.authorization === "Bearer old" ? unauthenticated : json({}))(...exchange);
+  const node = await coalescingNode(t, plain, unauthenticated);
+  const client = await connected(t, node.address, { tokenProvider: ({ refresh }) => (refresh ? "new" : "old") });
+  await Promise.all(["A", "B", "C"].map((item) => reserve(client, item)));
+  assert.deepEqual(node.writes.map(itemsOf)[0], ["B", "C"]);
 });
 
 for (const [code, status] of [["rate_limited", 429], ["overloaded", 503]] as const) {
   test(`a ${status} for the whole request leaves its calls not applied`, async (t) => {
-    const node = await coalescingNode(t, hang, problem(code, status, { "retry-after": "5" }));
-    const client = await connected(t, node.address);
+    const { node, client } = await busyLane(t, {}, problem(code, status, { "retry-after": "5" }));
     // With a frozen clock, the calls give up because Retry-After exceeds their timeout.
     const now = performance.now();
     t.mock.method(performance, "now", () => now);
     const calls = ["A", "B"].map((item) => failure(reserve(client, item, { timeoutMs: 4900 }), sdk.UnavailableError));
     for (const error of await Promise.all(calls)) assert.deepEqual([error.code, error.retryAfterMs], [code, 5000]);
-    assert.deepEqual(node.shared.map(itemsOf), [["A", "B"]]);
+    assert.deepEqual(node.writes.map(itemsOf), [["first"], ["A", "B"]]);
   });
 }
 
-test("calls with different tokens do not share a request", async (t) => {
-  const node = await coalescingNode(t);
-  let count = 0;
-  const client = await connected(t, node.address, { tokenProvider: () => `token-${count++ % 2}` });
-  const calls = ["A", "B", "C"].map((item) => reserve(client, item));
-  const requests = [await node.next(), await node.next()];
-  const seen = requests.map((shared) => `${shared.request.headers.authorization} ${itemsOf(shared)}`);
-  assert.deepEqual(seen.sort(), ["Bearer token-0 B", "Bearer token-1 A,C"]);
-  for (const shared of requests) shared.answer();
-  await Promise.all(calls);
+test("calls with different tokens do not share a request, or a refusal of the route", async (t) => {
+  const whole: Reply = (...exchange) => (exchange[1].headers.authorization === "Bearer till" ? html(403) : hang)(...exchange);
+  const node = await coalescingNode(t, json({}), whole);
+  let tokens = ["shop"];
+  const client = await connected(t, node.address, { tokenProvider: () => tokens.shift() ?? "" });
+  for (const till of ["B,C", undefined]) {
+    tokens = ["till", "till", "till", "shop", "shop", "shop"];
+    const calls = [..."ABCDEF"].map((item) => reserve(client, item));
+    const seen = new Map<string | undefined, WriteRequest>();
+    while (seen.size < (till ? 2 : 1)) {
+      const shared = await node.next();
+      seen.set(shared.request.headers.authorization, shared);
+    }
+    const itemsWith = (token: string) => seen.get(`Bearer ${token}`)?.calls.map(({ path }) => path.split("/")[4]).join();
+    assert.equal(itemsWith("till"), till);
+    assert.match(itemsWith("shop") ?? "", /^(D,)?E,F$/);
+    seen.get("Bearer shop")?.answer();
+    await Promise.all(calls);
+  }
+  assert.equal(node.writes.length, 3);
 });
 
-for (const [status, expected] of [[403, 1], [404, 1], [405, 1], [413, 2]] as const) {
-  test(`after a ${status} the calls go directly, and the next ${expected === 1 ? "too" : "is coalesced"}`, async (t) => {
+for (const status of [200, 302, 400, 401, 403, 404, 405, 413, 415, 501]) {
+  const tries = status === 401 || status === 413 ? 2 : 1;
+  test(`after a proxy's ${status} the calls go as plain requests, ${tries === 1 ? "and so do" : "unlike"} later ones`, async (t) => {
     const node = await coalescingNode(t, json({}), html(status));
     const client = await connected(t, node.address, { apiKey: "secret" });
-    await Promise.all([reserve(client, "A"), reserve(client, "B")]);
-    await reserve(client, "C");
-    const direct = node.requests.filter(({ url }) => url.endsWith("/reserve"));
-    assert.deepEqual([direct.length, node.shared.length], [3, expected]);
-    for (const { headers } of direct) assert.ok(headers.authorization === "Bearer secret" && headers["idempotency-key"]);
+    for (const items of ["ABC", "DEF"]) await Promise.all([...items].map((item) => reserve(client, item)));
+    const plain = node.requests.filter(({ url }) => url.endsWith("/reserve"));
+    assert.deepEqual([plain.length, node.writes.length], [6, tries]);
+    for (const { headers } of plain) assert.ok(headers.authorization === "Bearer secret" && headers["idempotency-key"]);
   });
 }
 
 test("a call that ends while its request connects is not sent, and is reported as not applied", async (t) => {
-  const node = await coalescingNode(t);
-  const client = await connected(t, node.address);
+  const { node, client } = await busyLane(t);
   const { request } = http;
   const controller = new AbortController();
   const { mock } = t.mock.method(http, "request", (url: string, options: http.RequestOptions) => {
@@ -296,43 +423,39 @@ test("a call that ends while its request connects is not sent, and is reported a
   await Promise.all([aborted, kept]);
 });
 
-test("calls in flight and in the queue leave a paused leader for its successor", async (t) => {
+test("calls in plain and shared requests leave a paused leader for its successor", async (t) => {
   const [paused, successor] = [await coalescingNode(t), await coalescingNode(t)];
   paused.onProbe = topology(1, 1, [paused, successor]);
   const client = connect(t, paused.address, PATIENT);
   const probes: (() => unknown)[] = [];
   const elected = topology(2, 2, [paused, successor], { term: 2 });
   successor.onProbe = (...exchange) => probes.push(() => elected(...exchange));
-  const calls = [reserve(client, "A")];
-  const stalled = await paused.next();
-  calls.push(reserve(client, "B"));
-  await nextTurn();
+  await client.request("GET /config");
+  const calls = ["A", "B", "C"].map((item) => reserve(client, item));
+  const stalled = [await paused.next(), await paused.next()];
   successor.onProbe = elected;
   for (const respond of probes) respond();
-  const served = [];
-  while (served.length < 2) {
-    const shared = await successor.next();
-    served.push(...itemsOf(shared));
-    shared.answer();
-  }
+  const served = await answerNext(successor, 3);
   await Promise.all(calls);
-  assert.deepEqual(served.sort(), ["A", "B"]);
-  await until("the stalled request is closed", () => stalled.request.isClosed);
+  assert.deepEqual(served.flatMap(itemsOf).sort(), ["A", "B", "C"]);
+  await until("the stalled requests are closed", () => stalled.every(({ request }) => request.isClosed));
 });
 
-async function behindBalancer(t: TestContext, direct: Parameters<typeof coalescingNode>[1]) {
+/** A plain request is in flight, and never gets a response. `plain` responds to the others. */
+async function behindBalancer(t: TestContext, plain: Reply) {
   const members = [await serve(t), await serve(t)];
   for (const member of members) member.onProbe = hang;
-  const front = await coalescingNode(t, direct);
+  const front = await coalescingNode(t, (...exchange) => (exchange[1].url === plainUrl("first") ? hang : plain)(...exchange));
   front.onProbe = topology(1, 1, members);
-  return { front, client: await connected(t, front.address) };
+  const client = await connected(t, front.address);
+  void occupyLane(t, client);
+  return { front, client };
 }
 
-test("hedged copies overtake a stalled lane", async (t) => {
+test("hedged copies overtake a stalled shared request", async (t) => {
   const { front, client } = await behindBalancer(t, json({ holdId: "copy" }));
-  const first = reserve(client, "A");
+  const holds = await Promise.all([reserve(client, "A"), reserve(client, "B")]);
   const stalled = await front.next();
-  const holds = await Promise.all([first, reserve(client, "B")]);
   assert.deepEqual(holds.map(({ holdId }) => holdId), ["copy", "copy"]);
   await until("the stalled request is closed", () => stalled.request.isClosed);
 });
@@ -351,7 +474,7 @@ test("a stalled request is closed once a copy overtakes a write in it that has n
 });
 
 test("a cluster applies each coalesced write once, and refuses those beyond the stock", async (t) => {
-  const client = clientOf(t, { endpoints: environment("HOLDFAST_ENDPOINTS"), coalesce: true });
+  const client = clientOf(t, { endpoints: environment("HOLDFAST_ENDPOINTS") });
   const storeId = await newStore(client);
   const results = await Promise.allSettled(Array.from({ length: 300 }, () => client.reserve(storeId, "A", { qty: 1 })));
   const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
@@ -359,14 +482,15 @@ test("a cluster applies each coalesced write once, and refuses those beyond the 
   for (const error of errors) assert.ok(error instanceof sdk.InsufficientStockError, String(error));
   assert.equal((await client.row(storeId, "A")).reserved, 10);
 
-  const name = "Tasse für Köln 🛒";
-  assert.equal((await client.putCatalogItem(storeId, { name })).name, name);
-  await client.deleteCatalogItem(storeId);
+  const owners = ["Zoë", "Köln", "🛒"];
+  await client.receive(storeId, "A", { qty: owners.length });
+  const holds = await Promise.all(owners.map((owner) => client.reserve(storeId, "A", { qty: 1, owner })));
+  assert.deepEqual(holds.map(({ owner }) => owner), owners);
 });
 
-test("the order service, which lacks the route, gets direct calls", async (t) => {
+test("the order service, which lacks the route, gets plain requests", async (t) => {
   const storeId = await newStore(clientOf(t, { endpoints: environment("HOLDFAST_ENDPOINTS") }));
-  const client = clientOf(t, { endpoints: environment("HOLDFAST_ORDER"), coalesce: true });
+  const client = clientOf(t, { endpoints: environment("HOLDFAST_ORDER") });
   const place = () => client.placeOrder({ lines: [{ storeId, itemId: "A", qty: 1 }] });
-  assert.deepEqual((await Promise.all([place(), place()])).map(({ status }) => status), ["PLACED", "PLACED"]);
+  assert.deepEqual((await Promise.all([place(), place(), place()])).map(({ status }) => status), Array(3).fill("PLACED"));
 });

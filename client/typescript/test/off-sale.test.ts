@@ -27,8 +27,8 @@ test("a store's record keeps absent fields, and a closed store lists its orders"
   await client.hold({ lines });
 });
 
-test("a launch limits an owner's concurrent carts, also through a coalescing client", async (t) => {
-  const client = clientOf(t, { coalesce: true });
+test("a launch limits an owner's concurrent carts", async (t) => {
+  const client = clientOf(t);
   const [storeId, itemId] = [randomUUID(), randomUUID()];
   await client.createSku({ storeId, itemId, available: 5 });
   await client.setLaunch(itemId, { limitPerOwner: 2 });
@@ -42,8 +42,8 @@ test("a launch limits an owner's concurrent carts, also through a coalescing cli
   assert.equal((await client.endLaunch(itemId)).launch, undefined);
 });
 
-test("a stop-sale lists the item's orders page by page, also through a coalescing client", async (t) => {
-  const client = clientOf(t, { coalesce: true });
+test("a stop-sale lists the item's orders page by page", async (t) => {
+  const client = clientOf(t);
   const [storeId, itemId] = [randomUUID(), randomUUID()];
   await client.createSku({ storeId, itemId, available: 5 });
   const lines = [{ storeId, itemId, qty: 1 }];

@@ -4,6 +4,7 @@ import { type Platform, toAbortSignal } from "./types.js";
 
 export const platform: Platform = {
   isLongLived: false,
+  mayBeEdge: () => true,
   env: () => (typeof process === "undefined" ? {} : process.env),
   readText(setting) {
     throw new InvalidArgumentError(`${setting} needs the Node.js build of the SDK: pass the value instead of a file`);

@@ -20,10 +20,14 @@ import {
 /** Shorter than a node's 20 s, so that no request is sent on a connection that the node is closing. */
 const IDLE_CONNECTION_MS = 10_000;
 
+/** The globals that identify Deno, Vercel Edge and workerd. */
+const EDGE_GLOBALS = ["Deno", "EdgeRuntime", "WebSocketPair"];
+
 const decoder = new TextDecoder();
 
 export const platform: Platform = {
   isLongLived: true,
+  mayBeEdge: () => EDGE_GLOBALS.some((name) => name in globalThis),
   env: () => process.env,
   readText,
   loadCa,

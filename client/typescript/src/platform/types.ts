@@ -6,6 +6,8 @@ export interface Platform {
    * runtime drops timers and I/O when the request that started them ends, so no call may wait for another's.
    */
   isLongLived: boolean;
+  /** Whether this may be an edge runtime. Some of them run the Node.js build. */
+  mayBeEdge(): boolean;
   env(): Record<string, string | undefined>;
   /** `setting` names the option in an error message. */
   readText(setting: string, path: string): string;

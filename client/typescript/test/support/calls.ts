@@ -17,7 +17,8 @@ export interface Answer {
   body: object;
 }
 
-export interface SharedRequest {
+/** A `POST /calls`, or a plain request as its only call. */
+export interface WriteRequest {
   request: Received;
   calls: EmbeddedCall[];
   response: ServerResponse;
@@ -58,25 +59,33 @@ export function encodeAnswers(answers: Answer[]): Buffer {
 }
 
 /**
- * A node that serves `GET /config` and gives other direct requests to `direct`. It gives each `POST /calls` to `whole`,
- * or else leaves it open for the test to respond to.
+ * A node that serves `GET /config`, and leaves other requests open for the test to respond to. If they are given, `plain`
+ * responds to the plain requests instead, and `whole` to each `POST /calls`.
  */
-export async function coalescingNode(t: TestContext, direct: Reply = hang, whole: Reply = hang) {
-  const shared: SharedRequest[] = [];
+export async function coalescingNode(t: TestContext, plain?: Reply, whole: Reply = hang) {
+  const writes: WriteRequest[] = [];
+  const echo = ({ path, body }: EmbeddedCall): Answer => ({ body: { ...JSON.parse(body), path } });
   const server = await serve(t, (response, request) => {
     if (request.method === "GET" && request.url === "/config") return json({})(response, request);
-    if (request.url !== "/calls") return direct(response, request);
-    const calls = decodeCalls(request.bytes);
-    const echo = ({ path, body }: EmbeddedCall): Answer => ({ body: { ...JSON.parse(body), path } });
-    shared.push({ request, calls, response, answer: (of = echo) => response.end(encodeAnswers(calls.map(of))) });
-    return whole(response, request);
+    if (request.url === "/calls") {
+      const calls = decodeCalls(request.bytes);
+      writes.push({ request, calls, response, answer: (of = echo) => response.end(encodeAnswers(calls.map(of))) });
+      return whole(response, request);
+    }
+    if (plain) return plain(response, request);
+    const call = { ...request, path: request.url, headers: request.headers as Record<string, string> };
+    const answer: WriteRequest["answer"] = (of = echo) => {
+      const { body, headers, status } = of(call, 0);
+      json(body, headers, status)(response, request);
+    };
+    return writes.push({ request, calls: [call], response, answer });
   });
   let taken = 0;
   return Object.assign(server, {
-    shared,
-    async next(): Promise<SharedRequest> {
-      await until("a coalesced request arrives", () => shared.length > taken);
-      return shared[taken++] ?? assert.fail();
+    writes,
+    async next(): Promise<WriteRequest> {
+      await until("a write arrives", () => writes.length > taken);
+      return writes[taken++] ?? assert.fail();
     },
   });
 }
