@@ -115,7 +115,8 @@ async def run_async(buyers: int, after: str, coalesce: bool) -> None:
             print(f"the feed failed: {error}", file=sys.stderr)
             raise
 
-    async with holdfast.AsyncClient.from_env(timeout=TIMEOUT_SECONDS, coalesce=coalesce) as client:
+    options: dict[str, Any] = {} if coalesce else {"coalesce": False}
+    async with holdfast.AsyncClient.from_env(timeout=TIMEOUT_SECONDS, **options) as client:
         async with client.subscribe(after) as feed, asyncio.TaskGroup() as workers:
             emit(event="ready")
             following = asyncio.create_task(follow())
@@ -127,7 +128,7 @@ async def run_async(buyers: int, after: str, coalesce: bool) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--async", dest="is_async", action="store_true", help="use AsyncClient")
-    parser.add_argument("--coalesce", action="store_true", help="coalesce writes; needs --async")
+    parser.add_argument("--coalesce", action="store_true", help="leave coalescing on; needs --async")
     parser.add_argument("--planted-bug", action="store_true", help="retry with new ids, to test the harness")
     arguments = parser.parse_args()
     if arguments.planted_bug:

@@ -48,8 +48,8 @@ async def run_round(
 
 async def main() -> None:
     async with (
-        holdfast.AsyncClient.from_env() as plain,
-        holdfast.AsyncClient.from_env(coalesce=True) as coalescing,
+        holdfast.AsyncClient.from_env(coalesce=False) as plain,
+        holdfast.AsyncClient.from_env() as coalescing,
     ):
         while line := await asyncio.to_thread(sys.stdin.readline):
             load = json.loads(line)

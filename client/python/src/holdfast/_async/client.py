@@ -41,7 +41,7 @@ class AsyncClient(
         timeout: The seconds that a call may take, including all its retries.
         attempt_timeout: The seconds for one attempt. It should exceed a node's own request timeout.
         connect_timeout: The seconds for connecting, and for a probe.
-        coalesce: Sends concurrent writes to a node in one request. Each keeps its own retries and result.
+        coalesce: Lets concurrent writes share a request. Each keeps its own retries and result.
         plain_dicts: Has no effect: every record is a plain dict.
     """
 
@@ -55,7 +55,7 @@ class AsyncClient(
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
-        coalesce: bool = False,
+        coalesce: bool = True,
         plain_dicts: bool = True,
     ) -> None:
         self._options = CallOptions(settings.positive_seconds("timeout", timeout))
@@ -75,7 +75,7 @@ class AsyncClient(
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
-        coalesce: bool = False,
+        coalesce: bool = True,
         plain_dicts: bool = True,
     ) -> Self:
         """Reads HOLDFAST_ENDPOINTS, HOLDFAST_CA, and HOLDFAST_API_KEY or else HOLDFAST_API_KEY_FILE.

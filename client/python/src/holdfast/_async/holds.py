@@ -66,7 +66,9 @@ class AsyncHolds(AsyncMethods):
 
     async def _end_hold(self, hold_id: Id, action: str) -> types.Hold:
         call = write("POST", route("/holds/{}/{}", hold_id, action), None, None)
-        hold: types.Hold = await self._backend.run_shielded(lambda session: session.call(call, self._options))
+        hold: types.Hold = await self._backend.run_shielded(
+            lambda session: session.call(call, self._options, is_undo=action == "release")
+        )
         return hold
 
     async def _release_after(self, cause: BaseException, hold_id: Id) -> None:

@@ -21,9 +21,13 @@ MAX_TARGET_BYTES = 1 << 10
 
 # A shared response waits for its slowest call, so only routes that are known to be quick are listed.
 _QUICK_ROUTE = re.compile(
-    r"/(?:inventory|holds|blocks|orders|transfers|catalog|groups|movements)(?:[/?]|$)"
+    r"/(?:inventory|holds|blocks|orders|transfers|groups)(?:[/?]|$)"
     r"|/(?:admin/newSKU|stores/[^/?]+/heartbeat|stocktakes/[^/?]+/tallies)(?:\?|$)"
 )
+# A count waits for a look-up in the ledger.
+_COUNT_ROUTE = re.compile(r"/count(?:\?|$)")
+# A write that names a lot, a date or a label can wait for the node to review the item's lots.
+_LOT_MEMBER = re.compile(rb'"(?:lots?|expiresOn|code)":')
 # An embedded target is not normalised, as the URL of a request is.
 _NEEDS_NORMALISING = re.compile(r"[^\w/%?&=:@,.~-]|/\.\.?(?:[/?]|$)", re.ASCII)
 # A node takes the first from the shared request, and assumes JSON.
@@ -47,11 +51,17 @@ class Answer:
 def may_be_coalesced(call: Call) -> bool:
     return (
         call.is_write
+        # Only closing its connection keeps any other write from being applied after its retry.
+        and call.may_be_hedged
+        # A quoted key costs the leader a round trip to a quorum.
+        and not (call.idempotency_key or "").startswith('"')
         and call.body is not None
         and len(call.body) <= MAX_BODY_BYTES
         and len(call.target) <= MAX_TARGET_BYTES
         and _QUICK_ROUTE.match(call.target) is not None
+        and _COUNT_ROUTE.search(call.target) is None
         and _NEEDS_NORMALISING.search(call.target) is None
+        and _LOT_MEMBER.search(call.body) is None
     )
 
 

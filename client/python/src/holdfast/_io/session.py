@@ -55,9 +55,16 @@ class Session:
         # Unlike threads, greenlets survive a fork. They must leave the parent's connections alone.
         return self._closed.is_set() or self._pid != os.getpid()
 
-    async def call(self, call: Call, options: CallOptions, *, is_json: bool = True) -> Any:
-        """Retries until the call succeeds, is refused or runs out of time."""
+    async def call(
+        self, call: Call, options: CallOptions, *, is_json: bool = True, is_undo: bool = False
+    ) -> Any:
+        """Retries until the call succeeds, is refused or runs out of time.
+
+        `is_undo` marks a write that must not overtake one that was cancelled before it.
+        """
         retries = Retries(call, options.timeout)
+        if is_undo and self.coalescer:
+            await self.coalescer.await_abandoned(retries.seconds_left / 2)
         # Set once redirects go in a circle, as when a port mapping hides the leader behind another node.
         must_forward = False
         while True:

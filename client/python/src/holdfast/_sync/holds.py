@@ -67,7 +67,9 @@ class Holds(Methods):
 
     def _end_hold(self, hold_id: Id, action: str) -> types.Hold:
         call = write("POST", route("/holds/{}/{}", hold_id, action), None, None)
-        hold: types.Hold = self._backend.run_shielded(lambda session: session.call(call, self._options))
+        hold: types.Hold = self._backend.run_shielded(
+            lambda session: session.call(call, self._options, is_undo=action == "release")
+        )
         return hold
 
     def _release_after(self, cause: BaseException, hold_id: Id) -> None:
