@@ -28,7 +28,7 @@ public final class ClientBuilder {
   /** Above the 5 s after which a healthy node responds by itself. */
   private long attemptTimeoutMs = 6000;
   private long connectTimeoutMs = 1000;
-  private boolean coalesces;
+  private boolean coalesces = true;
 
   ClientBuilder() {}
 
@@ -102,7 +102,7 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** Sends concurrent writes together in one HTTP request. Each keeps its own outcome, timeout and retries. Off by default. */
+  /** Whether concurrent writes share HTTP requests, which is the default. Each keeps its own outcome, timeout and retries. */
   public ClientBuilder coalesce(boolean value) {
     coalesces = value;
     return this;

@@ -12,17 +12,19 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A request. Everything that identifies a write is fixed here, so every attempt sends the same bytes. */
 public record Call(String method, String path, ObjectNode query, String body, boolean isIdempotent, String key, Map<String, String> ids) {
   private static final Pattern HEADER_VALUE = Pattern.compile("[!-~]([ -~]{0,253}[!-~])?");
+  private static final Set<String> DOT_SEGMENTS = Set.of("", ".", "..");
   private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
   private static final Set<String> WRITE_METHODS = Set.of("POST", "PUT", "PATCH", "DELETE");
 
   /** Encoding would silently replace half of a surrogate pair with a question mark. */
   public Call {
-    if (body != null && body.codePoints().anyMatch(it -> Character.getType(it) == Character.SURROGATE)) {
+    if (body != null && !isValidUnicode(body)) {
       throw new InvalidRequestException("the request has text that is not valid Unicode: half of a surrogate pair");
     }
   }
@@ -59,7 +61,7 @@ public record Call(String method, String path, ObjectNode query, String body, bo
   }
 
   public static ObjectNode fields(Object... namesAndValues) {
-    ObjectNode json = (ObjectNode) Json.tree(Map.of());
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
     for (int n = 0; n < namesAndValues.length; n += 2) {
       json.set((String) namesAndValues[n], Json.tree(namesAndValues[n + 1]));
     }
@@ -70,7 +72,7 @@ public record Call(String method, String path, ObjectNode query, String body, bo
     String path = template;
     for (Object id : ids) {
       // URL normalisation would drop these segments, and the request would reach another route.
-      if (id == null || id.toString().matches("\\.{0,2}")) {
+      if (id == null || DOT_SEGMENTS.contains(id.toString())) {
         throw new InvalidRequestException("an id in " + template + " must not be null, empty, '.' or '..'");
       }
       path = path.substring(0, path.indexOf('{')) + escape(id.toString()) + path.substring(path.indexOf('}') + 1);
@@ -94,8 +96,14 @@ public record Call(String method, String path, ObjectNode query, String body, bo
     return value == null ? this : merge(fields(name, value));
   }
 
+  /** The path without a query that the caller has written into it. */
+  String route() {
+    int end = path.indexOf('?');
+    return end < 0 ? path : path.substring(0, end);
+  }
+
   boolean isWrite() {
-    return WRITE_METHODS.contains(method) && !path.split("\\?")[0].equals("/availability");
+    return WRITE_METHODS.contains(method) && !route().equals("/availability");
   }
 
   boolean canRetry() {
@@ -108,6 +116,9 @@ public record Call(String method, String path, ObjectNode query, String body, bo
   }
 
   String target() {
+    if (query.isEmpty()) {
+      return path;
+    }
     StringJoiner target = new StringJoiner("&", path + (path.contains("?") ? "&" : "?"), "").setEmptyValue(path);
     for (var parameter : query.properties()) {
       Iterable<JsonNode> values = parameter.getValue().isArray() ? parameter.getValue() : List.of(parameter.getValue());
@@ -124,8 +135,12 @@ public record Call(String method, String path, ObjectNode query, String body, bo
     return new Call(method, path, query.deepCopy().setAll(parameters), body, isIdempotent, key, ids);
   }
 
+  private static boolean isValidUnicode(String text) {
+    return new String(text.getBytes(UTF_8), UTF_8).equals(text);
+  }
+
   private static String escape(String text) {
-    if (!UTF_8.newEncoder().canEncode(text)) {
+    if (!isValidUnicode(text)) {
       throw new InvalidRequestException(text + " is not valid Unicode");
     }
     return URLEncoder.encode(text, UTF_8).replace("+", "%20");

@@ -47,7 +47,7 @@ public record Caller(Session session, long timeoutMs, String consistency, String
     }
     session.loop.execute(invocation::start);
     Pending<T> pending = new Pending<>(() -> session.loop.execute(() -> invocation.fail(interrupted())));
-    invocation.result.thenApply(decoder).whenCompleteAsync((value, error) -> settle(pending, value, error), executor());
+    invocation.result.thenApply(decoder).whenCompleteAsync((value, error) -> settle(pending, value, error), session.callbacks);
     pending.exceptionally(error -> {
       pending.abort.run();
       return null;

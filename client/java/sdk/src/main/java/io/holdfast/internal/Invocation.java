@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class Invocation {
   /** Far above a healthy request's latency, and just above an election's duration. */
-  static final long STALL_MS = 250;
+  private static final long STALL_MS = 250;
   private static final long CHECK_INTERVAL_MS = 100;
   private static final long SURVEY_POLL_MS = 5;
   /** Without evidence of a stuck node, copies would only add load to a slow cluster. */
@@ -108,7 +108,7 @@ final class Invocation {
       } else if (!result.isDone()) {
         send(token);
       }
-    }, session.loop);
+    }, session.settings.canRefresh() ? session.loop : Runnable::run);
   }
 
   void fail(HoldfastException error) {
@@ -137,14 +137,14 @@ final class Invocation {
         nodes.unreachable(node, error);
         backOff(Failure.ofNetwork(node, error));
       }
-    }, session.loop);
+    }, attempt.exchange instanceof Coalescer.Write ? Runnable::run : session.loop);
   }
 
   private CompletableFuture<HttpResponse<byte[]>> exchange(String node, String token) {
     long timeoutMs = Math.min(retries.leftMs(), session.settings.attemptTimeoutMs());
     boolean forwards = mustForward || nodes.mustForward();
     // A hedged copy needs a request of its own, which a load balancer can give to another node.
-    if (session.coalescer != null && inFlight.isEmpty() && session.coalescer.accepts(node, call)) {
+    if (session.coalescer != null && inFlight.isEmpty() && session.coalescer.accepts(node, token, call)) {
       return session.coalescer.send(node, token, new Coalescer.Write(call, traceparent, forwards, timeoutMs));
     }
     var request = session.request(node, call, token, traceparent);
@@ -162,7 +162,7 @@ final class Invocation {
   private void receive(Attempt attempt, HttpResponse<byte[]> response) {
     String node = attempt.node;
     int status = response.statusCode();
-    String leader = response.headers().firstValue("holdfast-leader").map(Settings::address).orElse(null);
+    String leader = response.headers().firstValue("holdfast-leader").map(session::leaderAddress).orElse(null);
     JsonNode body = Json.parse(response.body());
     if (status == 307) {
       redirect(node, response.headers().firstValue("location").orElse(""));
@@ -280,8 +280,9 @@ final class Invocation {
 
   private void finish() {
     timer.cancel(false);
-    inFlight.forEach(it -> it.exchange.cancel(true));
-    inFlight.clear();
+    while (!inFlight.isEmpty()) {
+      inFlight.removeFirst().exchange.cancel(true);
+    }
     session.release(this);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.internal;
 
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -48,6 +49,7 @@ public final class Keys {
 
   /** RFC 9562. The cluster can tell that a time-ordered id is new without a look-up in its archive. */
   private static UUID uuid7() {
-    return new UUID(System.currentTimeMillis() << 16 | 0x7000 | RANDOM.nextInt(0x1000), Long.MIN_VALUE | RANDOM.nextLong() >>> 2);
+    ByteBuffer random = ByteBuffer.wrap(randomBytes(10));
+    return new UUID(System.currentTimeMillis() << 16 | 0x7000 | random.getShort() & 0xfff, Long.MIN_VALUE | random.getLong() >>> 2);
   }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -33,7 +34,7 @@ public final class Session {
   private static final long REFRESH_MS = 1000;
   /** The first request waits this share of a probe's timeout for the members, because the only seed may die right after it. */
   private static final double DISCOVERY_SHARE = 0.3;
-  /** Each call in flight takes a connection. Further calls wait, within their timeout. */
+  /** Each call in flight may take a connection. Further calls wait, within their timeout. */
   private static final int MAX_CALLS_IN_FLIGHT = 128;
   /**
    * {@link HttpClient#sendAsync} delivers responses on the common pool. With one or two processors that has a single thread, where any
@@ -48,8 +49,10 @@ public final class Session {
   final Coalescer coalescer;
   /** Runs every {@link Invocation}, which therefore needs no lock. Application code never runs here. */
   final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1, THREADS);
-  /** Runs token providers, callbacks and anything else that may block. */
+  /** Runs anything that may block. */
   final ExecutorService workers = Executors.newCachedThreadPool(THREADS);
+  /** Runs token providers and completes calls, on the workers. */
+  final Executor callbacks = new Callbacks(workers);
 
   private final Set<Invocation> running = new HashSet<>();
   private final SequencedSet<Invocation> waiting = new LinkedHashSet<>();
@@ -57,14 +60,16 @@ public final class Session {
   private final AtomicBoolean isStarted = new AtomicBoolean();
   private final HttpClient http;
   private volatile boolean isClosed;
+  private String leaderHeader;
+  private String leaderAddress;
 
   public Session(Settings settings) {
-    this(settings, Invocation.STALL_MS);
+    this(settings, Coalescer.MAX_WAIT_MS);
   }
 
-  Session(Settings settings, long laneStallMs) {
+  Session(Settings settings, long maxLaneWaitMs) {
     this.settings = settings;
-    coalescer = settings.coalesces() ? new Coalescer(this, laneStallMs) : null;
+    coalescer = settings.coalesces() ? new Coalescer(this, maxLaneWaitMs) : null;
     nodes = new Nodes(settings.seeds());
     // With HTTP/2, a hedged request would share the stalled request's connection.
     var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(workers)
@@ -100,10 +105,23 @@ public final class Session {
     return loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
   }
 
+  /** Parses a {@code Holdfast-Leader} header, which nearly always repeats the last one. Runs on the loop. */
+  String leaderAddress(String header) {
+    if (!header.equals(leaderHeader)) {
+      leaderHeader = header;
+      leaderAddress = Settings.address(header);
+    }
+    return leaderAddress;
+  }
+
   void admit(Invocation call) {
+    admit(call, discovered.isDone());
+  }
+
+  private void admit(Invocation call, boolean mayLaunchInline) {
     if (running.size() < MAX_CALLS_IN_FLIGHT) {
       running.add(call);
-      discover().thenRunAsync(call::launch, loop);
+      discover().thenRunAsync(call::launch, mayLaunchInline ? Runnable::run : loop);
     } else {
       waiting.add(call);
     }
@@ -112,7 +130,7 @@ public final class Session {
   void release(Invocation call) {
     waiting.remove(call);
     if (running.remove(call) && !waiting.isEmpty()) {
-      admit(waiting.removeFirst());
+      admit(waiting.removeFirst(), false);
     }
   }
 
@@ -133,7 +151,7 @@ public final class Session {
       // A fixed key cannot block, and a detour through the workers would scatter writes that could share a request.
       return CompletableFuture.completedFuture(settings.tokens().apply(false));
     }
-    return CompletableFuture.supplyAsync(() -> Settings.token(settings.tokens().apply(mustBeFresh)), workers).exceptionally(error -> {
+    return CompletableFuture.supplyAsync(() -> Settings.token(settings.tokens().apply(mustBeFresh)), callbacks).exceptionally(error -> {
       var failure = new TokenProviderException("the token provider failed: " + Caller.unwrap(error));
       failure.initCause(Caller.unwrap(error));
       throw failure;

@@ -18,15 +18,19 @@ import io.holdfast.tools.FakeNode.Request;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Phaser;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +64,12 @@ class CoalescerTest {
       return calls;
     }
 
+    /** The key of a plain request. */
+    String key() {
+      assertEquals("/holds", request.target());
+      return request.headers().apply("idempotency-key");
+    }
+
     List<String> keys() {
       return calls().stream().map(it -> it.headers.get("idempotency-key")).toList();
     }
@@ -87,6 +97,22 @@ class CoalescerTest {
   }
 
   @Test
+  void aLoneWriteGoesAtOnceAsItsPlainRequest() throws Exception {
+    start(true, LONG_MS, null);
+    for (String key : List.of("a", "b")) {
+      var call = new Caller(session, LONG_MS, null, "trace").send(() -> keyed(key), it -> it);
+      Arrival lone = arrivals.take();
+      assertEquals(key, lone.key());
+      assertEquals(List.of("Bearer key", "application/json", "trace", "1"),
+          Stream.of("authorization", "content-type", "traceparent", "holdfast-redirect").map(lone.request.headers()).toList());
+      assertTrue(Long.parseLong(lone.request.headers().apply("holdfast-timeout-ms")) <= LONG_MS);
+      assertEquals("{}", lone.request.body());
+      lone.succeed();
+      call.join();
+    }
+  }
+
+  @Test
   void waitingWritesShareARequestAndGetTheirOwnResponses() throws Exception {
     Arrival first = occupyLane();
     var body = Map.of("note", "größe 🧦".repeat(40));
@@ -109,15 +135,56 @@ class CoalescerTest {
   void cancelledAndExpiredWritesAreNeverSentAndQueueTimeIsDeducted() throws Exception {
     Arrival first = occupyLane();
     var cancelled = write("cancelled");
-    var kept = write("kept");
+    var kept = List.of(write("a"), write("b"));
     awaitQueued();
     cancelled.cancel(true);
     assertFails(UnavailableException.class, new Caller(session, 50, null, null).send(() -> keyed("expired"), it -> it));
     Arrival shared = release(first);
-    assertEquals(List.of("kept"), shared.keys());
+    assertEquals(List.of("a", "b"), shared.keys());
     assertTrue(Long.parseLong(shared.calls().get(0).headers.get("holdfast-timeout-ms")) <= LONG_MS - 50);
     shared.succeed();
-    kept.join();
+    kept.forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void aTimeoutInASharedRequestAffectsNoOtherCall() throws Exception {
+    start(true, LONG_MS, null);
+    awaitQueued();
+    var calls = together(() -> List.of(new Caller(session, 1000, null, null).send(() -> keyed("hasty"), it -> it), write("patient")));
+    Arrival shared = arrivals.take();
+    assertEquals(List.of(true, false),
+        shared.calls().stream().map(it -> Long.parseLong(it.headers.get("holdfast-timeout-ms")) <= 1000).toList());
+    assertFails(OutcomeUnknownException.class, calls.getFirst());
+    shared.succeed();
+    calls.getLast().join();
+  }
+
+  @Test
+  void eachCallFollowsTheHeadersOfItsOwnResponse() throws Exception {
+    Arrival first = occupyLane();
+    var limited = new Caller(session, 4000, null, null).send(() -> keyed("limited"), it -> it);
+    var redirected = write("redirected");
+    String problem = "{\"code\":\"rate_limited\",\"detail\":\"test\",\"retryable\":true}";
+    String location = "http://" + node.address() + "/holds";
+    release(first).reply.complete(wire("\2\2\373\255\1\1\13retry-after\00260" + (char) problem.length() + problem
+        + "\373\63\1\1\10location" + (char) location.length() + location + "\0"));
+    assertEquals(Duration.ofSeconds(60), assertThrows(UnavailableException.class, () -> Caller.join(limited)).retryAfter());
+    // A node that redirects to itself is asked to forward.
+    Arrival retry = arrivals.take();
+    assertEquals("redirected", retry.key());
+    assertEquals("0", retry.request.headers().apply("holdfast-redirect"));
+    retry.succeed();
+    redirected.join();
+  }
+
+  @Test
+  void aCallbackThatBlocksHoldsUpNoOtherCallOfItsRequest() throws Exception {
+    Arrival first = occupyLane();
+    var allRunning = new Phaser(3);
+    var callbacks = Stream.of("a", "b", "c").map(key -> write(key).thenRun(allRunning::arriveAndAwaitAdvance)).toList();
+    release(first).succeed();
+    callbacks.forEach(CompletableFuture::join);
+    assertEquals(1, allRunning.getPhase());
   }
 
   @Test
@@ -131,11 +198,11 @@ class CoalescerTest {
     shared.succeed();
     kept.join();
 
-    var abandoned = write("b");
-    assertEquals(List.of("b"), arrivals.take().keys());
-    write("c");
-    abandoned.cancel(true);
-    assertEquals(List.of("c"), arrivals.take().keys());
+    var abandoned = together(() -> List.of(write("b"), write("c")));
+    assertEquals(List.of("b", "c"), arrivals.take().keys());
+    write("d");
+    abandoned.forEach(it -> it.cancel(true));
+    assertEquals("d", arrivals.take().key());
   }
 
   @ParameterizedTest
@@ -148,9 +215,10 @@ class CoalescerTest {
     release(first).reply.complete(wire(body));
     assertFails(OutcomeUnknownException.class, unrepeatable);
     Arrival retry = arrivals.take();
-    assertEquals(List.of("a"), retry.keys());
+    assertEquals("a", retry.key());
     retry.succeed();
     repeatable.join();
+    requirePlainRequests();
   }
 
   @Test
@@ -168,10 +236,12 @@ class CoalescerTest {
     release(first).reply.complete(Reply.problem(429, "rate_limited", true));
     for (int retried = 0; retried < calls.size();) {
       Arrival retry = arrivals.take();
-      retried += retry.calls().size();
+      retried += retry.request.target().equals("/calls") ? retry.calls().size() : 1;
       retry.succeed();
     }
     calls.forEach(CompletableFuture::join);
+    together(() -> List.of(write("a"), write("b")));
+    assertEquals(List.of("a", "b"), arrivals.take().keys());
   }
 
   @Test
@@ -188,35 +258,42 @@ class CoalescerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {403, 404, 405})
-  void aServerWithoutTheRouteGetsTheCallsDirectlyFromThenOn(int status) throws Exception {
+  @ValueSource(ints = {308, 401, 403, 404, 405, 413, 501})
+  void aServerThatRefusesTheRouteGetsPlainRequestsFromThenOn(int status) throws Exception {
     Arrival first = occupyLane();
+    var calls = List.of(write("a"), write("b"));
+    Arrival shared = release(first);
     write("queued");
     awaitQueued();
-    first.reply.complete(new Reply(status, ""));
-    List<Arrival> direct = new ArrayList<>(List.of(arrivals.take(), arrivals.take()));
-    var later = write("later");
-    direct.add(arrivals.take());
-    for (Arrival arrival : direct) {
-      assertEquals("/holds", arrival.request.target());
-      assertNotNull(arrival.request.headers().apply("holdfast-timeout-ms"));
-      arrival.succeed();
-    }
-    assertEquals(List.of("first", "later", "queued"),
-        direct.stream().map(it -> it.request.headers().apply("idempotency-key")).sorted().toList());
-    later.join();
+    shared.reply.complete(new Reply(status, ""));
+    List<Arrival> plain = List.of(arrivals.take(), arrivals.take(), arrivals.take());
+    assertEquals(List.of("a", "b", "queued"), plain.stream().map(Arrival::key).sorted().toList());
+    plain.forEach(Arrival::succeed);
+    calls.forEach(CompletableFuture::join);
+    requirePlainRequests();
   }
 
   @Test
   void readsAndLargeOrSlowWritesDoNotWaitForTheLane() throws Exception {
     occupyLane();
-    Stream<Call> alone = Stream.of("/availability", "/batch", "/stocktakes/a/post", "/cluster/snapshot", "/enrolments/redeem",
+    Stream<Call> routes = Stream.of("/availability", "/batch", "/stocktakes/a/post", "/cluster/snapshot", "/enrolments/redeem",
+        "/inventory/S/items/A/count", "/inventory/S/items/A/count?a=b", "/catalog/A", "/catalog/A/stop-sale", "/movements/1/reverse",
         "/holds/" + "a".repeat(1024)).map(path -> Call.write("POST", path, null, null));
+    Stream<Call> members = Stream.of("lot", "lots", "expiresOn", "code")
+        .map(name -> Call.write("POST", "/transfers", Map.of("lines", List.of(Map.of(name, "a"))), null));
     Call large = Call.write("POST", "/holds", Map.of("note", "ö".repeat(1024)), null);
-    for (Call call : Stream.concat(alone, Stream.of(large, Call.read("/holds"))).toList()) {
+    for (Call call : Stream.of(routes, members, Stream.of(large, keyed("\"k\""), Call.read("/holds"))).flatMap(it -> it).toList()) {
       send(call);
       assertEquals(call.path(), arrivals.take().request.target());
     }
+  }
+
+  @Test
+  void holdsOrdersPaymentsAndPlainWritesToRowsShareARequest() throws Exception {
+    Arrival first = occupyLane();
+    var paths = List.of("/holds", "/orders", "/orders/a/payment", "/inventory/S/items/count/sale");
+    paths.forEach(path -> send(Call.write("POST", path, Map.of("note", "\"lot\":", "owner", "code"), null)));
+    assertEquals(paths, release(first).calls().stream().map(Embedded::target).toList());
   }
 
   @Test
@@ -232,15 +309,17 @@ class CoalescerTest {
   }
 
   @Test
-  void aStalledRequestStopsHoldingUpItsLane() throws Exception {
-    start(true, 1, null);
-    var stalled = send(unrepeatable());
+  void writesBehindASlowRequestShareAFurtherOne() throws Exception {
+    start(true, Coalescer.MAX_WAIT_MS, null);
+    var slow = send(unrepeatable());
     Arrival silent = arrivals.take();
-    var next = write("a");
-    arrivals.take().succeed();
-    next.join();
+    var next = together(() -> List.of(write("a"), write("b")));
+    Arrival further = arrivals.take();
+    assertEquals(List.of("a", "b"), further.keys());
+    further.succeed();
+    next.forEach(CompletableFuture::join);
     silent.succeed();
-    stalled.join();
+    slow.join();
   }
 
   @Test
@@ -255,7 +334,7 @@ class CoalescerTest {
     call.join();
   }
 
-  private void start(boolean isMember, long stallMs, Function<Boolean, String> provider) throws IOException {
+  private void start(boolean isMember, long maxWaitMs, Function<Boolean, String> provider) throws IOException {
     node = FakeNode.responding(request -> {
       if (request.target().equals("/whoami")) {
         return Reply.ok("{}");
@@ -272,7 +351,7 @@ class CoalescerTest {
       node.asMember();
     }
     Function<Boolean, String> tokens = provider == null ? refresh -> "key" : provider;
-    session = new Session(new Settings(List.of(node.address()), null, tokens, provider != null, LONG_MS, LONG_MS, true), stallMs);
+    session = new Session(new Settings(List.of(node.address()), null, tokens, provider != null, LONG_MS, LONG_MS, true), maxWaitMs);
   }
 
   private Arrival occupyLane() throws Exception {
@@ -286,6 +365,19 @@ class CoalescerTest {
     awaitQueued();
     first.succeed();
     return arrivals.take();
+  }
+
+  /** Keeps the loop busy while the calls are made, so that they reach their lane together. */
+  private <T> T together(Supplier<T> calls) {
+    var made = new CompletableFuture<T>();
+    session.loop.execute(made::join);
+    made.complete(calls.get());
+    return made.join();
+  }
+
+  private void requirePlainRequests() throws InterruptedException {
+    together(() -> List.of(write("x"), write("y")));
+    assertEquals(Set.of("x", "y"), Set.of(arrivals.take().key(), arrivals.take().key()));
   }
 
   /** With a fixed key, calls pass through the loop in order, so the earlier ones are queued when a read returns. */

@@ -30,7 +30,8 @@ public final class ConformanceDriver {
   public static void main(String[] arguments) throws Exception {
     boolean isAsync = List.of(arguments).contains("--async");
     boolean coalesces = List.of(arguments).contains("--coalesce");
-    var client = HoldfastClient.builder().fromEnv().timeout(Duration.ofSeconds(60)).coalesce(coalesces).build();
+    var builder = HoldfastClient.builder().fromEnv().timeout(Duration.ofSeconds(60));
+    var client = (coalesces ? builder : builder.coalesce(false)).build();
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().map(it -> Json.parse(it.getBytes(UTF_8))).iterator();
     JsonNode start = input.next();
     int buyers = start.get("buyers").asInt();

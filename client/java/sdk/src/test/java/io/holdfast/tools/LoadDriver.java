@@ -37,7 +37,7 @@ public final class LoadDriver {
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    try (var plain = HoldfastClient.fromEnv(); var coalescing = HoldfastClient.builder().fromEnv().coalesce(true).build()) {
+    try (var plain = HoldfastClient.builder().fromEnv().coalesce(false).build(); var coalescing = HoldfastClient.fromEnv()) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         JsonNode round = Json.parse(line.getBytes(UTF_8));
         System.out.println(new LoadDriver((round.required("coalesce").asBoolean() ? coalescing : plain).async(), round).run());

@@ -30,7 +30,8 @@ public class HoldfastAutoConfiguration {
     Optional.ofNullable(properties.timeout()).ifPresent(builder::timeout);
     Optional.ofNullable(properties.attemptTimeout()).ifPresent(builder::attemptTimeout);
     Optional.ofNullable(properties.connectTimeout()).ifPresent(builder::connectTimeout);
-    return builder.coalesce(properties.coalesce()).build();
+    Optional.ofNullable(properties.coalesce()).ifPresent(builder::coalesce);
+    return builder.build();
   }
 
   @Bean(destroyMethod = "")

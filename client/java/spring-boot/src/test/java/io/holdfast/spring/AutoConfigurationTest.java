@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.AsyncHoldfastClient;
@@ -16,7 +17,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -70,21 +74,32 @@ class AutoConfigurationTest {
   }
 
   @Test
-  void aPropertyTurnsOnCoalescing() throws IOException {
-    var written = new CompletableFuture<String>();
+  void theClientCoalescesUnlessAPropertyTurnsItOff() throws IOException {
+    assertTrue(triesToCoalesce());
+    assertFalse(triesToCoalesce("--holdfast.coalesce=false"));
+  }
+
+  private static boolean triesToCoalesce(String... properties) throws IOException {
+    Set<String> paths = ConcurrentHashMap.newKeySet();
+    var called = new CompletableFuture<Void>();
     var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", exchange -> {
-      if (exchange.getRequestMethod().equals("POST")) {
-        written.complete(exchange.getRequestURI().getPath());
-      }
-      exchange.sendResponseHeaders(204, -1);
+      // Calls wait for the first probe, and are then released together.
+      called.join();
+      String path = exchange.getRequestURI().getPath();
+      paths.add(path);
+      exchange.sendResponseHeaders(path.equals("/calls") ? 404 : 204, -1);
       exchange.close();
     });
     server.start();
-    try (var context = start(Application.class, "--holdfast.coalesce=true", "--holdfast.ca=", "--holdfast.api-key=key",
-        "--holdfast.endpoints=127.0.0.1:" + server.getAddress().getPort())) {
-      context.getBean(AsyncHoldfastClient.class).request("POST", "/holds", Map.of());
-      assertEquals("/calls", written.join());
+    var arguments = Stream.concat(Stream.of(properties), Stream.of("--holdfast.ca=", "--holdfast.api-key=key",
+        "--holdfast.connect-timeout=60s", "--holdfast.endpoints=127.0.0.1:" + server.getAddress().getPort()));
+    try (var context = start(Application.class, arguments.toArray(String[]::new))) {
+      var client = context.getBean(AsyncHoldfastClient.class);
+      var calls = Stream.generate(() -> client.request("POST", "/holds", Map.of())).limit(10).toList();
+      called.complete(null);
+      calls.forEach(CompletableFuture::join);
+      return paths.contains("/calls");
     } finally {
       server.stop(0);
     }
