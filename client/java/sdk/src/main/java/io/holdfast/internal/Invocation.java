@@ -100,6 +100,7 @@ final class Invocation {
     boolean isRefresh = needsFreshToken && !hasRefreshed;
     hasRefreshed |= isRefresh;
     awaitsToken = session.settings.canRefresh();
+    // A fixed key is ready at once, on the loop.
     session.token(isRefresh).whenCompleteAsync((token, error) -> {
       isHeldBack = false;
       awaitsToken = false;
@@ -127,6 +128,7 @@ final class Invocation {
     }
     var attempt = new Attempt(node, Session.nowMs(), hasRefreshed, exchange(node, token));
     inFlight.add(attempt);
+    // The coalescer completes its writes on the loop.
     attempt.exchange.whenCompleteAsync((response, error) -> {
       if (!inFlight.remove(attempt)) {
         return;
@@ -280,6 +282,7 @@ final class Invocation {
 
   private void finish() {
     timer.cancel(false);
+    // Cancelling can run the attempt's callback, which must find it removed.
     while (!inFlight.isEmpty()) {
       inFlight.removeFirst().exchange.cancel(true);
     }

@@ -115,13 +115,9 @@ public final class Session {
   }
 
   void admit(Invocation call) {
-    admit(call, discovered.isDone());
-  }
-
-  private void admit(Invocation call, boolean mayLaunchInline) {
     if (running.size() < MAX_CALLS_IN_FLIGHT) {
       running.add(call);
-      discover().thenRunAsync(call::launch, mayLaunchInline ? Runnable::run : loop);
+      discover().thenRunAsync(call::launch, discovered.isDone() ? Runnable::run : loop);
     } else {
       waiting.add(call);
     }
@@ -130,7 +126,10 @@ public final class Session {
   void release(Invocation call) {
     waiting.remove(call);
     if (running.remove(call) && !waiting.isEmpty()) {
-      admit(waiting.removeFirst(), false);
+      Invocation next = waiting.removeFirst();
+      running.add(next);
+      // Not inline, where calls that fail at once would recurse through all that are waiting.
+      discover().thenRunAsync(next::launch, loop);
     }
   }
 
