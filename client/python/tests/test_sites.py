@@ -46,7 +46,9 @@ def test_concurrent_first_writes_go_to_the_successor(connect: Any, both: TwoSite
     client = connect(both.endpoints)
     with ThreadPoolExecutor(15) as threads:
         list(threads.map(lambda _: client.retire("S1", "A"), range(15)))
-    assert (len(both.old.requests), len(both.standby.requests)) == (0, 15)
+    # The fake has no POST /calls, so writes that share one are sent again as plain requests.
+    writes = [it for it in both.standby.requests if it.target != "/calls"]
+    assert (len(both.old.requests), len(writes)) == (0, 15)
     assert len(both.standby.probes) < 15
 
 
