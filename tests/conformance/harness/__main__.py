@@ -90,7 +90,7 @@ def run_language(language: str, binaries: Path, rust_driver: Path | None) -> str
     try:
         command = driver_command(language, rust_driver)
         started = time.monotonic()
-        report = scenario.run(command, binaries, coalesces="--coalesce" in command)
+        report = scenario.run(command, binaries)
         cells, problems = figures(report, time.monotonic() - started), report.violations
         if PLANTED_BUG in command:
             problems = missed_duplicates(report)

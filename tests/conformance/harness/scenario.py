@@ -38,7 +38,7 @@ class Report:
     violations: list[str]
 
 
-def run(command: list[str], binaries: Path, *, coalesces: bool) -> Report:
+def run(command: list[str], binaries: Path) -> Report:
     with Cluster.running(binaries) as cluster:
         seed = _await_leader(cluster, NODES)
         for row, units in OPENING_STOCK.items():
@@ -46,26 +46,21 @@ def run(command: list[str], binaries: Path, *, coalesces: bool) -> Report:
         status = cluster.request(seed, "/cluster")
         after: int = status["appliedSeq"]
         with Driver.running(command, cluster.client_environment(seed), BUYERS, f"{status['epoch']}.{after}") as driver:
-            return _Scenario(cluster, driver, after, coalesces).run(seed)
+            return _Scenario(cluster, driver, after).run(seed)
 
 
 class _Scenario:
-    def __init__(self, cluster: Cluster, driver: Driver, after: int, coalesces: bool) -> None:
+    def __init__(self, cluster: Cluster, driver: Driver, after: int) -> None:
         self._cluster = cluster
         self._driver = driver
         self._after = after
-        self._coalesces = coalesces
         self._workload = Workload()
 
     def run(self, seed: int) -> Report:
         cluster, driver = self._cluster, self._driver
         self._wait("the driver to be ready", lambda: driver.is_ready)
 
-        if self._coalesces:
-            # A second write could wait in the SDK's queue behind the first, so each kind gets its own faults.
-            faults = self._kill_and_pause(seed, [Receipt]) + self._kill_and_pause(self._feed_server(), [Order])
-        else:
-            faults = self._kill_and_pause(seed, [Receipt, Order])
+        faults = self._kill_and_pause(seed)
 
         self._wait("the last operations", lambda: not driver.in_flight)
         leader = _await_leader(cluster, NODES)
@@ -75,9 +70,9 @@ class _Scenario:
         history = self._history(leader)
         return Report(history, faults, driver.longest_stall_seconds, violations(history))
 
-    def _kill_and_pause(self, killed: int, kinds: list[type[Operation]]) -> list[Fault]:
+    def _kill_and_pause(self, killed: int) -> list[Fault]:
         cluster = self._cluster
-        kill = self._inject(killed, cluster.kill, kinds)
+        kill = self._inject(killed, cluster.kill)
         self._recover("after the kill", killed)
         cluster.start(killed)
         _await_leader(cluster, NODES)
@@ -85,7 +80,7 @@ class _Scenario:
 
         # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
         paused = self._feed_server()
-        pause = self._inject(paused, cluster.pause, kinds)
+        pause = self._inject(paused, cluster.pause)
         self._recover("during the pause", paused)
         cluster.resume(paused)
         self._trade("after the pause")
@@ -112,7 +107,7 @@ class _Scenario:
         while len(self._driver.in_flight) < in_flight:
             self._driver.submit(self._workload.any_operation())
 
-    def _inject(self, leader: int, fault: Callable[[int], None], kinds: list[type[Operation]]) -> Fault:
+    def _inject(self, leader: int, fault: Callable[[int], None]) -> Fault:
         """Makes `leader` lead, and applies `fault` to it once chosen writes have committed and lost their responses.
 
         The driver must retry them on the next leader without a second effect.
@@ -121,7 +116,7 @@ class _Scenario:
         self._make_leader(leader)
         # This lets the SDK find the leader, and leaves the other buyers at any step of an order.
         self._trade(f"before the fault on node {leader}")
-        writes = [self._workload.write_to_interrupt(kind, fault.__name__) for kind in kinds]
+        writes = [self._workload.write_to_interrupt(kind, fault.__name__) for kind in (Receipt, Order)]
         self._wait("buyers to become free", lambda: len(driver.in_flight) <= BUYERS - len(writes))
 
         with proxy.dropping(write.reference for write in writes):
