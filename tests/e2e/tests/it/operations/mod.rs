@@ -1,14 +1,7 @@
 //! Installation, deployment, backups and monitoring.
 
-pub mod archive_backup;
-pub mod backup;
-pub mod backup_encryption;
-pub mod backup_history;
-pub mod backup_keys;
-pub mod backup_retention;
-pub mod backup_storage;
+pub mod backups;
 pub mod cluster_script;
-pub mod damaged_history;
 pub mod diagnostics;
 pub mod kubernetes;
 pub mod losing_a_site;

@@ -8,7 +8,7 @@ use holdfast_kit::scenario::backup::{Shop, run_offline};
 use holdfast_kit::{Certificates, Http};
 use serde_json::json;
 
-use crate::operations::backup::Schedule;
+use super::schedule::Schedule;
 
 #[tokio::test]
 async fn backups_are_compressed_and_a_chain_may_mix_both_forms() {

@@ -7,8 +7,8 @@ use holdfast_kit::scenario::backup::{Shop, assert_consistent, run_offline};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::backup::Schedule;
-use super::backup_retention::is_full;
+use super::retention::is_full;
+use super::schedule::Schedule;
 
 /// Trades, and runs the scheduler until it has a full backup of that. Returns its name, and what the scheduler warned of.
 pub async fn back_up_a_day(shop: &mut Shop, day: &str, flags: &[&str]) -> (String, String) {

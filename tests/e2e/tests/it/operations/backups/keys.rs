@@ -5,7 +5,7 @@ use holdfast_kit::{ADMIN_KEY, Cluster, binary};
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-use super::backup_history::{back_up_a_day, flip_a_bit};
+use super::history::{back_up_a_day, flip_a_bit};
 
 const MEMBERS: &str = "1=n1:1/n1:2";
 

@@ -7,10 +7,10 @@ use holdfast_kit::scenario::backup::{Shop, run_offline, run_offline_with};
 use holdfast_kit::scenario::requests::{assert_fields, create, put, row};
 use serde_json::{Value, json};
 
-use super::archive_backup::{new_order, retry_and_return, sell_and_archive};
-use super::backup::Schedule;
-use super::backup_history::flip_a_bit;
-use super::backup_retention::is_full;
+use super::archive::{new_order, retry_and_return, sell_and_archive};
+use super::history::flip_a_bit;
+use super::retention::is_full;
+use super::schedule::Schedule;
 
 const SKIP: &str = "--skip-damaged-history";
 

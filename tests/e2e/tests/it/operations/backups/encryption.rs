@@ -3,8 +3,8 @@
 use holdfast_kit::WAIT_LIMIT;
 use holdfast_kit::scenario::backup::{Shop, assert_consistent, run_offline};
 
-use super::backup::Schedule;
-use super::backup_history::{back_up_a_day, first_history_files, flip_a_bit, is_repair};
+use super::history::{back_up_a_day, first_history_files, flip_a_bit, is_repair};
+use super::schedule::Schedule;
 
 /// The output of `age-keygen`, for these tests only.
 const IDENTITIES: [&str; 2] = [

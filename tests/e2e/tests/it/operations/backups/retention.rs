@@ -10,8 +10,8 @@ use holdfast_kit::{SmallDisk, WAIT_LIMIT, binary};
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::operations::backup::Schedule;
-use crate::operations::backup_history::until_doctor_says;
+use super::history::until_doctor_says;
+use super::schedule::Schedule;
 
 const ONLY_FULL: &[&str] = &["--full-every", "1ms", "--self-contained"];
 
