@@ -81,7 +81,7 @@ impl<H: Host> AppendPipeline<H> {
         let ahead = limiter.taken().saturating_sub(needed);
         let doublings = self.doublings.load(Ordering::Relaxed);
         let timeout = self.timeout.saturating_mul((1 << doublings) * (1 + ahead));
-        let has_entries = !append.entries.is_empty();
+        let (has_entries, term) = (!append.entries.is_empty(), append.vote.term);
         let sent = InstantOf::<Types<H>>::now();
         let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
@@ -106,6 +106,12 @@ impl<H: Host> AppendPipeline<H> {
             }
             (Ok(PeerResponse::Append(AppendResponse::Conflict)), Some(prev)) => {
                 Ok(Err(AppendError::Conflict { log_id: prev, hint: None }))
+            }
+            // A voter whose disk was rolled back can elect a second leader in one term. openraft would ignore that leader's vote, and
+            // this member would never win the peer over, so it gives up the term.
+            (Ok(PeerResponse::Append(AppendResponse::HigherVote(vote))), _) if vote.term == term => {
+                let next = VoteRecord { term: term + 1, node: self.to.member.id, committed: false };
+                Ok(Err(AppendError::HigherVote(next.vote::<H>())))
             }
             (Ok(PeerResponse::Append(AppendResponse::HigherVote(vote))), _) => {
                 Ok(Err(AppendError::HigherVote(vote.vote::<H>())))
