@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_http::response::{HandlerResult, ProblemResponse, json};
-use holdfast_model::{HoldFilter, Inventory, ListValidator, Scan};
+use holdfast_model::{HoldFilter, Inventory, ListValidator, OrderQuery, Scan};
 use serde::Serialize;
 use tokio::sync::Semaphore;
 use tokio::task::yield_now;
@@ -79,6 +79,14 @@ pub async fn cached_response(
 pub async fn await_scan_turn(app: &App) {
     let _turn = app.scan_turn().lock().await;
     yield_now().await;
+}
+
+/// Brings the index of orders up to date for `query` in short steps. The list would do that in one, which can take a second on a node
+/// that has listed no ended orders since it started.
+pub async fn index_orders(app: &App, query: &OrderQuery<'_>) {
+    while !app.replica().read(|inventory| inventory.index_orders(query)) {
+        await_scan_turn(app).await;
+    }
 }
 
 /// Collects up to `limit` records that follow the cursor `after`. `scan` examines the part of the list that follows a cursor, and

@@ -426,7 +426,7 @@ impl Restorer<FullTables> {
         let recomputed = frozen.recomputed_with(Sums { stock: self.rows_digest, ..Sums::default() });
         check_digest(&frozen, recomputed, header)?;
         self.inventory.update_lists();
-        let open = Vec::from_iter(self.inventory.orders_after(OrderSelection::Open, 0).map(|(_, ix)| ix));
+        let open = self.inventory.orders_after(OrderSelection::Open, 0, usize::MAX);
         open.into_iter().for_each(|ix| self.inventory.index_claims(ix));
         // If a burst of holds is about to expire, index it now, while no request is waiting.
         self.inventory.holds.advance_to(self.inventory.clock.now);

@@ -32,6 +32,7 @@ pub use availability::PairAvailability;
 pub use capped_tables::CappedTable;
 pub use catalog::{CatalogFilter, FrozenCatalog, components_of, is_same_name, name_key};
 pub use history::{Fetched, History};
+pub(crate) use lists::OrderIndex;
 pub use lists::{
     HoldCursor, HoldFilter, LetterGroupQuery, LetterGroupView, ListStart, ListValidator, OrderQuery,
     OrderSelection, RowFilter, Scan, SearchText, TransferFilter,

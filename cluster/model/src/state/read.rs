@@ -9,7 +9,7 @@ use crate::tables::archive_tail::ArchiveMarks;
 use crate::tables::clock::Clock;
 use crate::tables::recent::{Class, REVIEW_DELAY_MS};
 use crate::tables::registry::{DeadLetter, RegistryRecord, Subscription};
-use crate::tables::{DigestKind, Hold, Order, OrderSlot, RowSlot, Transfer, digest, holds, rows};
+use crate::tables::{DigestKind, Hold, Order, RowSlot, Transfer, digest, holds, rows};
 use crate::types::stores::reporter::PackedReports;
 use crate::version::Rules;
 use crate::{
@@ -176,9 +176,8 @@ impl Inventory {
     }
 
     fn page_of_orders(&self, selection: OrderSelection, after: Option<u64>, limit: usize) -> Page<OrderView> {
-        let orders = self.orders_after(selection, after.unwrap_or(0));
         // An extra order shows that another page follows.
-        let mut found: Vec<OrderSlot> = orders.map(|(_, ix)| ix).take(limit.saturating_add(1)).collect();
+        let mut found = self.orders_after(selection, after.unwrap_or(0), limit.saturating_add(1));
         let is_last = found.len() <= limit;
         found.truncate(limit);
         let orders = || found.iter().map(|&ix| self.orders.get(ix));

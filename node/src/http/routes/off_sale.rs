@@ -12,7 +12,7 @@ use holdfast_model::{
 
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::paging::{await_scan_turn, page_response, read_page};
+use crate::http::paging::{await_scan_turn, index_orders, page_response, read_page};
 use crate::http::read_path::{await_consistency, parse_query};
 
 pub async fn launch(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
@@ -59,6 +59,7 @@ pub async fn open_orders(State(app): State<App>, Path(store): Path<String>, uri:
     await_consistency(&app, &params).await?;
     let mut query = OrderQuery::default();
     (query.selection, query.stores) = (OrderSelection::Open, Some(std::slice::from_ref(&store)));
+    index_orders(&app, &query).await;
     let page =
         read_page(&app, after, limit, |inventory, after, limit| inventory.scan_orders(&query, after, limit))
             .await;

@@ -18,7 +18,9 @@ use super::holds::refresh_expiry;
 use crate::auth::Principal;
 use crate::errors::of_archive_error;
 use crate::http::App;
-use crate::http::paging::{Page, cached_response, collect_page, page_response, read_page_by_lines};
+use crate::http::paging::{
+    Page, cached_response, collect_page, index_orders, page_response, read_page_by_lines,
+};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::search::{Search, search_orders};
 
@@ -130,6 +132,7 @@ async fn read_orders(
             collect_page(after, limit, lines_of, scan).await.map_err(|error| of_archive_error(&error))?
         }
         None => {
+            index_orders(app, query).await;
             let searches = Mutex::new(RerouteSearches::default());
             read_page_by_lines(app, after, limit, lines_of, |inventory, after, limit| {
                 inventory.scan_orders_reusing(query, after, limit, &mut searches.lock())

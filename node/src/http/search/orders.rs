@@ -7,7 +7,7 @@ use holdfast_replica::{LedgerKey, ScanOrder};
 use super::ledger::{keys_of, read_window};
 use super::{CANDIDATES_PER_TURN, Search, Window};
 use crate::http::App;
-use crate::http::paging::{MAX_PAGE_LINES, Page, await_scan_turn};
+use crate::http::paging::{MAX_PAGE_LINES, Page, await_scan_turn, index_orders};
 use crate::http::read_path::read_history;
 
 /// How many moves of orders after a window are examined. An order moves only while it is open, so soon after it was placed.
@@ -48,6 +48,7 @@ async fn examine(
     query: &OrderQuery<'_>,
     mut window: Window,
 ) -> Result<(Window, Vec<(u64, OrderId)>), Problem> {
+    index_orders(app, query).await;
     let in_memory = app.replica().read(|it| it.candidate_orders(query, window.list_start(), window.capacity));
     window.shorten_to(&in_memory);
     // Orders with a payment due stay in memory up to a limit. Only a search that is narrowed looks for those beyond it.

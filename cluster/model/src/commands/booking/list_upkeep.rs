@@ -1,6 +1,7 @@
 //! Brings the list indexes and the digest of orders up to date with the slots that have changed. Each entry and each restore ends with it.
 
 use crate::commands::prelude::*;
+use crate::state::OrderIndex;
 
 impl Inventory {
     /// Reindexes the changed records. The order matters: a changed hold marks its order as changed, and an order marks its oversold rows.
@@ -27,8 +28,9 @@ impl Inventory {
             if let Some(rerouting) = found.and_then(|(order, _)| order.progress().rerouting.as_ref()) {
                 self.rerouting_groups.intern(&rerouting.group);
             }
-            let listing = found.map(|(order, hold)| self.order_listing(order, hold));
+            let listing = found.and_then(|(order, hold)| self.order_listing(order, hold, OrderIndex::Eager));
             self.orders.lists.set(ix, listing);
+            self.orders.mark_for_readers(ix);
         }
         while let Some(ix) = self.oversold.changed.pop() {
             let listing = self.oversold_listing(ix);

@@ -7,14 +7,11 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::MutexGuard;
 
-use super::{is_owned_by, owned_by, scan_by_lines};
+use super::{MAX_INDEXED_FACETS, is_owned_by, owned_by, scan_by_lines};
 use crate::tables::holds::{HoldListKey, HoldSortKey};
 use crate::tables::list_index::{Classes, Facet, ListIndex, Listing, merge};
 use crate::tables::{Hold, HoldSlot, RowSlot};
 use crate::{ClusterTime, HoldKind, HoldStatus, HoldView, Inventory, ItemId, Owner, Scan, StoreId};
-
-/// The number of index updates after which one call stops catching up with changed holds. They take about two milliseconds.
-const MAX_INDEXED_FACETS: usize = 8192;
 
 const KINDS: [HoldKind; 3] = [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block];
 

@@ -14,6 +14,7 @@ mod validator;
 
 pub use holds::{HoldCursor, HoldFilter};
 pub use letters::{LetterGroupQuery, LetterGroupView};
+pub(crate) use orders::OrderIndex;
 pub use orders::{OrderQuery, OrderSelection};
 pub use rows::RowFilter;
 pub use text::{SearchText, fold};
@@ -29,6 +30,9 @@ use crate::{Inventory, ItemId, Owner, StoreId, UtcMillis};
 
 /// The number of records that one call examines, which takes about a millisecond.
 const MAX_EXAMINED: usize = 4096;
+
+/// The number of index updates after which one call stops catching up with changed records. They take about two milliseconds.
+const MAX_INDEXED_FACETS: usize = 8192;
 
 /// The result of examining a part of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,7 +1,14 @@
 //! The list of orders, which is also the pick list and the list of a row's orders at risk.
+//!
+//! Each order is in one of three indexes. `apply` maintains that of the orders which await work, because stores and services poll it.
+//! Unpaid and ended orders are indexed only when a list needs them, so that a checkout does not pay for it.
 
-use super::{MAX_EXAMINED, dated_before, is_owned_by, is_same_id, owned_by, scan_by_lines};
-use crate::tables::list_index::{Classes, Facet, Listing, Postings, merge};
+use std::sync::MutexGuard;
+
+use super::{
+    MAX_EXAMINED, MAX_INDEXED_FACETS, dated_before, is_owned_by, is_same_id, owned_by, scan_by_lines,
+};
+use crate::tables::list_index::{Classes, Facet, ListIndex, Listing, Postings, merge};
 use crate::tables::{Hold, Order, OrderSlot};
 use crate::{
     Inventory, ItemId, ListStart, OrderId, OrderStatus, OrderView, Owner, PaymentId, Reference,
@@ -21,6 +28,38 @@ const PAYMENT_DUE: Classes = 1 << 16;
 const fn class(status: OrderStatus, is_open: bool) -> Classes {
     8 << (2 * status as usize + is_open as usize)
 }
+
+/// The index that lists an order.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OrderIndex {
+    /// The orders that are paid or committed and still open, and all that have one of the flags above.
+    Eager,
+    Unpaid,
+    Ended,
+}
+
+impl OrderIndex {
+    /// In the order of [`LazyLists`].
+    const LAZY: [Self; 2] = [Self::Unpaid, Self::Ended];
+
+    fn of(classes: Classes) -> Self {
+        Self::LAZY.into_iter().find(|index| classes & !index.classes() == 0).unwrap_or(Self::Eager)
+    }
+
+    /// The classes that the index can have.
+    fn classes(self) -> Classes {
+        match self {
+            Self::Eager => Classes::MAX,
+            Self::Unpaid => OrderSelection::Status(OrderStatus::Placed).classes(),
+            Self::Ended => OrderStatus::all()
+                .filter(|&status| status != OrderStatus::Placed)
+                .map(|status| class(status, false))
+                .sum(),
+        }
+    }
+}
+
+type LazyLists<'a> = [MutexGuard<'a, ListIndex<u64, OrderSlot>>; 2];
 
 /// Selects orders by their progress.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -116,7 +155,44 @@ pub struct OrderQuery<'a> {
     pub payment_due: bool,
 }
 
+impl OrderQuery<'_> {
+    /// The index classes that contain every order that matches.
+    fn classes(&self) -> Classes {
+        match self.ready_before {
+            _ if self.payment_due => PAYMENT_DUE,
+            Some(_) => READY,
+            None => self.selection.classes(),
+        }
+    }
+}
+
 impl Inventory {
+    /// Indexes some of the changed orders that `query` may select, and returns whether none is left. A list indexes all that are left, so
+    /// a caller who must not block `apply` for long repeats this first.
+    #[must_use]
+    pub fn index_orders(&self, query: &OrderQuery<'_>) -> bool {
+        query.reference.is_some()
+            || self.catch_up(&mut self.orders.lazy_lists(), query.classes(), MAX_INDEXED_FACETS)
+    }
+
+    /// Updates the lazy indexes that can have `classes`. Returns false if it has stopped after `max_work` facets.
+    fn catch_up(&self, lazy: &mut LazyLists<'_>, classes: Classes, max_work: usize) -> bool {
+        let mut work = 0;
+        for (lists, index) in lazy.iter_mut().zip(OrderIndex::LAZY) {
+            while classes & index.classes() != 0
+                && let Some(ix) = lists.changed.pop()
+            {
+                let order = self.orders.slot(ix);
+                let listing = order.and_then(|it| self.order_listing(it, self.hold_record(it.hold)?, index));
+                work += lists.set(ix, listing).max(1);
+                if work >= max_work {
+                    return false;
+                }
+            }
+        }
+        true
+    }
+
     /// Up to `limit` matching orders, in creation order.
     #[must_use]
     pub fn scan_orders(&self, query: &OrderQuery<'_>, after: Option<u64>, limit: usize) -> Scan<OrderView> {
@@ -150,9 +226,10 @@ impl Inventory {
         searches: &mut RerouteSearches,
     ) -> Scan<OrderView> {
         let (orders, after) = (&self.orders, after.unwrap_or(0));
+        let mut lazy = orders.lazy_lists();
         let candidates: Box<dyn Iterator<Item = (u64, OrderSlot)>> = match query.reference {
             Some(reference) => Box::new(orders.with_reference_after(reference, after)),
-            None => Box::new(merge(self.order_candidates(query), after)),
+            None => Box::new(merge(self.order_candidates(&mut lazy, query), after)),
         };
         let matches = self.order_test(query);
         scan_by_lines(candidates, limit, |ix| {
@@ -175,7 +252,7 @@ impl Inventory {
         limit: usize,
     ) -> Vec<(u64, OrderId)> {
         let slots: Vec<(u64, OrderSlot)> = match (query.reference, start) {
-            (None, _) => start.read(self.order_candidates(query), limit),
+            (None, _) => start.read(self.order_candidates(&mut self.orders.lazy_lists(), query), limit),
             (Some(reference), ListStart::After(cursor)) => {
                 self.orders.with_reference_after(reference, cursor).take(limit).collect()
             }
@@ -187,12 +264,13 @@ impl Inventory {
     }
 
     /// The posting lists that together contain every order that matches `query`, and possibly others.
-    fn order_candidates(&self, query: &OrderQuery<'_>) -> Vec<&Postings<u64, OrderSlot>> {
-        let classes = match query.ready_before {
-            _ if query.payment_due => PAYMENT_DUE,
-            Some(_) => READY,
-            None => query.selection.classes(),
-        };
+    fn order_candidates<'a>(
+        &'a self,
+        lazy: &'a mut LazyLists<'_>,
+        query: &OrderQuery<'_>,
+    ) -> Vec<&'a Postings<u64, OrderSlot>> {
+        let classes = query.classes();
+        self.catch_up(lazy, classes, usize::MAX);
         let conditions = [
             query.owner.map(owned_by),
             self.on_rows(query.stores, query.item),
@@ -204,20 +282,24 @@ impl Inventory {
             let orders = self.orders.lists.candidates(classes, &conditions).into_iter().map(Postings::len);
             conditions.extend(self.on_oversold_rows(orders.sum()));
         }
-        self.orders.lists.candidates(classes, &conditions)
+        let indexes = lazy.iter().map(|lists| &**lists).chain([&self.orders.lists]);
+        indexes.flat_map(|lists| lists.candidates(classes, &conditions)).collect()
     }
 
-    /// The creation number and slot of each order after number `after` that is in the classes of `selection`.
-    pub(crate) fn orders_after(
+    /// The slots of up to `limit` orders after number `after` that are in the classes of `selection`.
+    pub(crate) fn orders_after(&self, selection: OrderSelection, after: u64, limit: usize) -> Vec<OrderSlot> {
+        let mut lazy = self.orders.lazy_lists();
+        let lists = self.order_candidates(&mut lazy, &OrderQuery { selection, ..OrderQuery::default() });
+        merge(lists, after).map(|(_, ix)| ix).take(limit).collect()
+    }
+
+    /// The sort key, classes and facets under which `index` stores an order, if it belongs there. Row facets include its rerouting group.
+    pub(crate) fn order_listing(
         &self,
-        selection: OrderSelection,
-        after: u64,
-    ) -> impl Iterator<Item = (u64, OrderSlot)> {
-        merge(self.orders.lists.candidates(selection.classes(), &[]), after)
-    }
-
-    /// The sort key, classes and facets under which the list index stores an order. Row facets include its rerouting group.
-    pub(crate) fn order_listing(&self, order: &Order, hold: &Hold) -> Listing<u64> {
+        order: &Order,
+        hold: &Hold,
+        index: OrderIndex,
+    ) -> Option<Listing<u64>> {
         let only_if = |is_member: bool, class: Classes| if is_member { class } else { 0 };
         let classes = class(order.status, order.ended_at.is_none())
             | only_if(order.is_refund_due(), REFUND_DUE)
@@ -225,6 +307,9 @@ impl Inventory {
             | only_if(order.has_held_refund(), REFUND_HELD)
             | only_if(!order.progress().ready.is_empty(), READY)
             | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
+        if OrderIndex::of(classes) != index {
+            return None;
+        }
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
         let rerouting = order.progress().rerouting.as_ref();
         let group = rerouting.and_then(|rerouting| self.rerouting_groups.find(rerouting.group.as_str()));
@@ -234,7 +319,7 @@ impl Inventory {
             Facet::Row { item, store, .. } => Facet::Row { item, store, group },
             other => other,
         });
-        Listing::new(order.made_seq, classes, facets.chain([created]))
+        Some(Listing::new(order.made_seq, classes, facets.chain([created])))
     }
 
     /// Returns a predicate: whether an order and its hold match `query`.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
+use std::sync::{Mutex, MutexGuard};
 
 use super::unpaid::UnpaidOrders;
 use crate::collections::paged::Paged;
@@ -10,10 +11,15 @@ use crate::tables::list_index::ListIndex;
 use crate::tables::{Order, OrderSlot};
 use crate::{ClusterTime, OrderId, OrderStatus, Reference};
 
+const NOT_POISONED: &str = "no reader panics while it indexes orders";
+
 #[derive(Default)]
 pub struct Orders {
     orders: Slab<Order, OrderSlot>,
+    /// The lists of the orders that await work, which `apply` keeps current. Its `changed` slots are those of all orders.
     pub lists: ListIndex<u64, OrderSlot>,
+    /// The lists of the others, unpaid ones and then ended ones. The readers that need them update them, so a change only sets a bit.
+    lazy_lists: [Mutex<ListIndex<u64, OrderSlot>>; 2],
     /// The numbers of orders of each status, and of those that await payment or fulfillment.
     by_status: [u64; OrderStatus::Committed as usize + 1],
     open: u64,
@@ -65,6 +71,18 @@ impl Orders {
     pub fn increment_version(&mut self, ix: OrderSlot) {
         self.lists.changed.insert(ix);
         self.orders.get_mut(ix).tagged.changes += 1;
+    }
+
+    /// Marks a slot as outdated in both lazy indexes.
+    pub fn mark_for_readers(&mut self, ix: OrderSlot) {
+        for lists in &mut self.lazy_lists {
+            lists.get_mut().expect(NOT_POISONED).changed.insert(ix);
+        }
+    }
+
+    /// Locks the two lazy indexes. The caller must refresh the `changed` slots of one before reading it.
+    pub fn lazy_lists(&self) -> [MutexGuard<'_, ListIndex<u64, OrderSlot>>; 2] {
+        self.lazy_lists.each_ref().map(|lists| lists.lock().expect(NOT_POISONED))
     }
 
     /// Hashes a slot that has changed, and returns the digest of all orders. The slots in `lists.changed` are hashed once at the end

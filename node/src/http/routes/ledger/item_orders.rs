@@ -20,7 +20,7 @@ use super::row_chain::RowChains;
 use super::stock_reports::PATIENCE;
 use crate::blocking::blocking;
 use crate::http::App;
-use crate::http::paging::{SCAN_TURNS, page_response, read_page};
+use crate::http::paging::{SCAN_TURNS, index_orders, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::report::LedgerSource;
 
@@ -140,6 +140,7 @@ async fn open_orders(
 ) -> Result<ItemOrderPage, Problem> {
     let mut query = OrderQuery::default();
     (query.selection, query.item) = (OrderSelection::Open, goods.sources.first().filter(|_| !goods.is_kit));
+    index_orders(app, &query).await;
     let page =
         read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(&query, after, limit))
             .await;
