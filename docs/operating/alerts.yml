@@ -199,7 +199,7 @@ groups:
           summary: "{{ $labels.instance }} is overloaded and is shedding requests."
           runbook: docs/operating/runbook.md#a-node-is-overloaded
       - alert: HoldfastTableFull
-        expr: max by (code) (increase(holdfast_refusals_total{code=~"dead_letters_full|subscriptions_full|api_keys_full|groups_full|monitoring_full"}[10m])) > 0
+        expr: sum by (code) (increase(holdfast_refusals_total{code=~"dead_letters_full|subscriptions_full|api_keys_full|groups_full|monitoring_full"}[10m])) > 0
         labels:
           severity: page
         annotations:

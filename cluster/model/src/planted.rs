@@ -89,11 +89,14 @@ pub enum Bug {
     RevokedOrderStaysPaid,
     /// Planted bug: a capture for less than was authorized leaves the refunds at their amounts.
     RefundsExceedCapture,
+    /// Planted bug: the leader refuses a sold-out request after a read index alone, while earlier entries are in flight.
+    RefusedAheadOfTheLog,
 }
 
 impl Bug {
     /// The planted bugs that the cluster simulation must find. The shelf oracle must find the others.
-    pub const ALL: [Self; 23] = [
+    pub const ALL: [Self; 24] = [
+        Self::RefusedAheadOfTheLog,
         Self::HistoriesNotCompared,
         Self::ElectionOutrunsDisk,
         Self::OwnClockTrusted,

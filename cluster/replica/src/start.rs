@@ -16,7 +16,7 @@ use crate::membership::guard::Guard;
 use crate::membership::removal::Removal;
 use crate::membership::{bootstrap, handover, upgrade};
 use crate::raft::archive_lookup::ArchiveLookups;
-use crate::raft::cluster_clock::Clock;
+use crate::raft::clock::Clock;
 use crate::raft::forks::{self, Forks};
 use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::peer_service::{self, Service};
@@ -25,8 +25,7 @@ use crate::raft::proposer::Proposer;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::Machine;
 use crate::raft::{
-    RaftNode, archive_indexer, clock_sync, compaction, consistency_check, election_backoff, gap_repair,
-    retention,
+    RaftNode, archive_indexer, clock, compaction, consistency_check, election_backoff, gap_repair, retention,
 };
 use crate::replica::Replica;
 use crate::storage::Files;
@@ -158,6 +157,7 @@ impl<H: Host> Replica<H> {
             state: state.clone(),
             clock: clock.clone(),
             monitor: monitor.clone(),
+            reads: reads.clone(),
             lookups: ArchiveLookups::new(state.clone(), disk.clone()),
             max_entry_commands: options.max_entry_commands,
             inflight: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
@@ -209,7 +209,7 @@ impl<H: Host> Replica<H> {
         detach::<H>(upgrade::run(node.clone(), options.raise_model_version_after));
         detach::<H>(retention::run(node.clone()));
         detach::<H>(compaction::migrate_ledger(node.clone()));
-        detach::<H>(clock_sync::run(node.clone()));
+        detach::<H>(clock::sync::run(node.clone()));
         detach::<H>(compaction::drop_trimmed(node.clone()));
         if let Some(every) = options.compare_every {
             detach::<H>(consistency_check::run(node.clone(), every));

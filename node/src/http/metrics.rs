@@ -117,6 +117,8 @@ fn commands(out: &mut Text, app: &App, status: &Status) {
         .value(&[("outcome", "applied")], load(&meters.applied_here))
         .value(&[("outcome", "not_handed")], load(&meters.not_handed))
         .value(&[("outcome", "unknown")], load(&meters.unknown));
+    let about = "Holds and orders that this node refused as the leader without a log entry.";
+    out.counter("holdfast_unlogged_refusals_total", about, load(&meters.unlogged));
     let about = "Commands that this node applied, whichever node proposed them.";
     out.counter("holdfast_commands_applied_total", about, load(&meters.commands));
     out.gauge("holdfast_commands_queued", "Commands that wait to be proposed.", status.queued);
@@ -239,7 +241,7 @@ fn archive(out: &mut Text, app: &App) {
         .value(&[("result", "miss")], status.misses);
 }
 
-/// The number of commands that this node applied and that were refused, by error code. Several kinds of refusal can share a code.
+/// The number of commands that this node has refused as the leader, by error code. Several kinds of refusal can share a code.
 pub fn refusal_counts(app: &App) -> BTreeMap<ErrorCode, u64> {
     let mut counts = BTreeMap::new();
     for (refusal, count) in app.replica().meters().refusals() {
@@ -249,7 +251,7 @@ pub fn refusal_counts(app: &App) -> BTreeMap<ErrorCode, u64> {
 }
 
 fn refusals(out: &mut Text, app: &App) {
-    let about = "Commands that this node applied and that were refused, and dead letters that it rejected as the leader, by code.";
+    let about = "Commands and dead letters that this node refused as the leader, by code. Add up the nodes for the cluster's total.";
     let mut refused = out.counters("holdfast_refusals_total", about);
     let mut counts = refusal_counts(app);
     let rejected_letters = app.dead_letter_shares().rejected();

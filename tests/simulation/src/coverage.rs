@@ -247,6 +247,8 @@ const PREORDER_COMMANDS: [&str; 6] =
 
 /// Counts the writes with a command that the leader refused without proposing it.
 pub const NOT_ADMITTED: &str = "writes with a command that was not admitted";
+/// The coverage counter for writes that a leader refused without a log entry.
+pub const UNLOGGED_REFUSALS: &str = "writes refused without an entry";
 
 /// Counts the raises of the model version after the first ledger record.
 pub const LATE_RAISES: &str = "raises of the model version under load";
@@ -423,8 +425,9 @@ impl Coverage {
             .chain(COMMON_PREORDERS)
             .chain(&ARCHIVE)
             .chain(&RETRIES);
-        let counts =
-            counts.chain(&[NOT_ADMITTED, LATE_RAISES]).filter(|kind| !self.counts.contains_key(**kind));
+        let counts = counts
+            .chain(&[NOT_ADMITTED, UNLOGGED_REFUSALS, LATE_RAISES])
+            .filter(|kind| !self.counts.contains_key(**kind));
         let names = roles.chain(refusals).chain(feed).chain(counts).map(ToString::to_string);
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(commands).chain(verdicts).collect()
     }

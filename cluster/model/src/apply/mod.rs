@@ -12,6 +12,7 @@ mod perform;
 mod receipt_notices;
 mod retention;
 mod transaction;
+mod unlogged;
 
 use crate::commands::{Step, Success};
 use crate::dedup::{DedupRecord, StoredOutcome, event_fingerprint};

@@ -1,13 +1,14 @@
 //! The trait that every command implements, and what its methods receive.
 
+use crate::commands::holds::basket::{Basket, HoldRequest};
 use crate::commands::{Attribution, Decision, InScope, OutcomeRef, Scale, Step, Success, Timing, Work};
 use crate::tables::{HoldSlot, Order, OrderSlot, TransferSlot};
 use crate::{HoldId, Inventory, OrderId, Properties, Refusal, RunChange, ScopeCheck, Seq, TransferId};
 
 /// Everything that is particular to one command. Only [`Self::properties`] and [`Self::apply`] have no default.
 ///
-/// The methods are listed in the order in which a request meets them. The node calls the first three, the leader's admission the next
-/// two, and every member the others, in [`Inventory::perform`].
+/// The methods are listed in the order in which a request meets them. The node calls the first three, the leader the next
+/// three, and every member the others, in [`Inventory::perform`].
 pub trait Handler<'a> {
     /// Who may send the command, what it acts on, and whether it is safe to retry.
     fn properties(&self) -> Properties<'a>;
@@ -18,6 +19,12 @@ pub trait Handler<'a> {
     /// Checks that a caller who is restricted to some stores has those that the command needs. `apply` repeats the node's check.
     fn check_scope(&self, check: &mut ScopeCheck<'a>) -> InScope {
         check.target(&self.properties())
+    }
+
+    /// The hold and the goods of a command that reserves a new basket, which the leader may refuse without a log entry. Its
+    /// [`Self::apply`] must change nothing before it calls [`Inventory::claim_basket`].
+    fn new_basket(&self) -> Option<(&HoldRequest<'a>, &Basket<'a>)> {
+        None
     }
 
     /// Estimates how long [`Self::apply`] takes, so that the leader can bound the time of a log entry.

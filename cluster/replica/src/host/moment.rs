@@ -1,4 +1,4 @@
-//! The host's monotonic clock, for timeouts. Holds expire by cluster time instead: see `raft::cluster_clock`.
+//! The host's monotonic clock, for timeouts. Holds expire by cluster time instead: see `raft::clock`.
 
 use std::time::Duration;
 

@@ -13,7 +13,7 @@ use openraft::AsyncRuntime;
 use super::change;
 use crate::host::Host;
 use crate::raft::RaftNode;
-use crate::raft::clock_majority::TOLERANCE_MS;
+use crate::raft::clock::majority::TOLERANCE_MS;
 use crate::types::{ClockVerdict, Impediment, NodeId};
 
 /// How often the leader checks itself.

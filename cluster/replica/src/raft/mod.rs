@@ -3,9 +3,7 @@
 mod admission;
 pub mod archive_indexer;
 pub mod archive_lookup;
-pub mod clock_majority;
-pub mod clock_sync;
-pub mod cluster_clock;
+pub mod clock;
 pub mod compaction;
 pub mod consistency_check;
 pub mod election_backoff;
@@ -19,6 +17,7 @@ pub mod proposer;
 pub mod read_index;
 pub mod retention;
 pub mod state_machine;
+mod unlogged;
 pub mod versions;
 
 pub use self::node::{LEADER_POLL, RaftNode};

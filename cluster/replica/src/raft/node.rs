@@ -9,7 +9,7 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft};
 use tokio::sync::watch;
 
-use super::cluster_clock::Clock;
+use super::clock::Clock;
 use super::peer_monitor::PeerMonitor;
 use super::peer_service::Service;
 use super::proposal_queue::{ProposalResult, Queue, Ticket};
@@ -99,6 +99,7 @@ impl<H: Host> RaftNode<H> {
         let Progress { ticket, obstacle, replies, explanations, mut refused } = progress;
         let error = match attempt {
             Ok(Ok(())) => {
+                self.state.meters.count_refusals(&replies);
                 return Ok(Submitted { replies, explanations, applied_seq: self.state.applied_seq() });
             }
             Ok(Err(error)) => error,
@@ -132,21 +133,24 @@ impl<H: Host> RaftNode<H> {
                     H::Runtime::sleep(LEADER_POLL).await;
                 }
                 Leader::Me => {
-                    let bytes = self.read(|inventory| inventory.memory_bytes(requests));
+                    let now = self.clock.now();
+                    let (bytes, looks_sold_out) =
+                        self.read(|it| (it.memory_bytes(requests), it.looks_sold_out(requests, now)));
                     // Computed for each attempt, because cluster time can jump while this member takes over as leader.
                     let deadline = self.clock.after(timeout.saturating_sub(start.elapsed()));
                     let term = self.term();
-                    let mine = match self.queue.push(std::mem::take(requests), bytes, deadline) {
-                        Ok(mine) => ticket.insert(mine),
-                        Err((queued, _)) if replies.is_empty() => {
-                            return Err(SubmitError::Overloaded { queued });
-                        }
-                        Err((_, rest)) => {
-                            *requests = rest;
-                            H::Runtime::sleep(LEADER_POLL).await;
-                            continue;
-                        }
-                    };
+                    let mine =
+                        match self.queue.push(std::mem::take(requests), bytes, deadline, looks_sold_out) {
+                            Ok(mine) => ticket.insert(mine),
+                            Err((queued, _)) if replies.is_empty() => {
+                                return Err(SubmitError::Overloaded { queued });
+                            }
+                            Err((_, rest)) => {
+                                *requests = rest;
+                                H::Runtime::sleep(LEADER_POLL).await;
+                                continue;
+                            }
+                        };
                     match mine.result().await {
                         ProposalResult::Applied(mut more, explained, rest) => {
                             for (position, explanation) in explained {

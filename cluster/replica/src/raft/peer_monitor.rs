@@ -14,8 +14,8 @@ use openraft::AsyncRuntime;
 use openraft::alias::InstantOf;
 use parking_lot::Mutex;
 
-use super::clock_majority::{Reading, judge};
-use super::cluster_clock::Clock;
+use super::clock::Clock;
+use super::clock::majority::{Reading, judge};
 use crate::host::{Host, Moment, WallClock};
 use crate::storage::applied_state::State;
 use crate::transport::message::PeerReport;

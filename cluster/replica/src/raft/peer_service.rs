@@ -16,7 +16,7 @@ use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::membership::guard::{Change, Guard};
 use crate::membership::removal::Removal;
-use crate::raft::cluster_clock::Clock;
+use crate::raft::clock::Clock;
 use crate::raft::forks::Forks;
 use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::read_index::ReadRounds;

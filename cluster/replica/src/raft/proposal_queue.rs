@@ -45,6 +45,7 @@ pub struct QueuedCommands {
     commands: usize,
     bytes: usize,
     deadline: ClusterTime,
+    looks_sold_out: bool,
     stage: Arc<AtomicU8>,
     result: oneshot::Sender<ProposalResult>,
 }
@@ -60,6 +61,11 @@ impl QueuedCommands {
     /// before the caller's own timeout fires.
     pub fn is_expired(&self, now: ClusterTime) -> bool {
         now > self.deadline
+    }
+
+    /// Whether the commands looked as if they would all be refused when they were queued.
+    pub const fn looks_sold_out(&self) -> bool {
+        self.looks_sold_out
     }
 
     /// Returns the commands to their caller without proposing them.
@@ -131,6 +137,8 @@ struct Inner {
     callers: VecDeque<QueuedCommands>,
     commands: usize,
     bytes: usize,
+    /// The callers that do not look sold out.
+    writers: usize,
 }
 
 impl Inner {
@@ -138,6 +146,7 @@ impl Inner {
         self.callers.retain(|caller| caller.stage.load(Ordering::Acquire) != CANCELLED);
         self.commands = self.callers.iter().map(QueuedCommands::commands).sum();
         self.bytes = self.callers.iter().map(QueuedCommands::bytes).sum();
+        self.writers = self.callers.iter().filter(|caller| !caller.looks_sold_out).count();
     }
 }
 
@@ -153,6 +162,7 @@ impl Queue {
         requests: Vec<Request>,
         bytes: usize,
         deadline: ClusterTime,
+        looks_sold_out: bool,
     ) -> Result<Ticket, (usize, Vec<Request>)> {
         let is_full = |inner: &Inner| {
             inner.commands + requests.len() > self.capacity || inner.bytes + bytes > MAX_QUEUED_BYTES
@@ -168,6 +178,7 @@ impl Queue {
         let commands = requests.len();
         inner.commands += commands;
         inner.bytes += bytes;
+        inner.writers += usize::from(!looks_sold_out);
         let stage = Arc::new(AtomicU8::new(WAITING));
         let (sender, receiver) = oneshot::channel();
         inner.callers.push_back(QueuedCommands {
@@ -176,6 +187,7 @@ impl Queue {
             commands,
             bytes,
             deadline,
+            looks_sold_out,
             stage: stage.clone(),
             result: sender,
         });
@@ -188,7 +200,7 @@ impl Queue {
     /// first batch is always taken, whatever its size.
     pub fn take(&self, limit: usize) -> Vec<QueuedCommands> {
         let mut inner = self.waiting.lock();
-        let (mut taken, mut commands, mut bytes) = (Vec::new(), 0, 0);
+        let (mut taken, mut commands, mut bytes) = (Vec::<QueuedCommands>::new(), 0, 0);
         while let Some(next) = inner.callers.front() {
             let is_too_much = commands + next.requests.len() > limit || bytes + next.bytes > MAX_ENTRY_BYTES;
             if commands > 0 && is_too_much {
@@ -200,6 +212,7 @@ impl Queue {
         }
         inner.commands -= commands;
         inner.bytes -= bytes;
+        inner.writers -= taken.iter().filter(|caller| !caller.looks_sold_out).count();
         taken
     }
 
@@ -209,6 +222,7 @@ impl Queue {
         for caller in callers.into_iter().rev() {
             inner.commands += caller.commands;
             inner.bytes += caller.bytes;
+            inner.writers += usize::from(!caller.looks_sold_out);
             inner.callers.push_front(caller);
         }
     }
@@ -221,6 +235,13 @@ impl Queue {
     /// Waits until commands have been pushed since the last call.
     pub async fn arrived(&self) {
         self.arrived.notified().await;
+    }
+
+    /// Waits until the queue has commands that do not look sold out.
+    pub async fn needs_entry(&self) {
+        while self.waiting.lock().writers == 0 {
+            self.arrived().await;
+        }
     }
 }
 
@@ -250,7 +271,7 @@ mod tests {
     fn commands_are_not_proposed_after_their_deadline_or_after_the_caller_is_dropped() {
         let queue = Queue::new(10);
         let tick = vec![Request { command: Command::Tick, key: None, actor: None }];
-        let ticket = queue.push(tick, 1, ClusterTime(5)).unwrap();
+        let ticket = queue.push(tick, 1, ClusterTime(5), false).unwrap();
         let waiting = queue.take(10).remove(0);
         assert!(!waiting.is_expired(ClusterTime(5)) && waiting.is_expired(ClusterTime(6)));
         drop(ticket);
@@ -263,7 +284,7 @@ mod tests {
         let queue = Queue::new(10_000);
         let push = |requests: Vec<Request>| {
             let bytes = requests.iter().map(Request::memory_bytes).sum();
-            queue.push(requests, bytes, ClusterTime(0))
+            queue.push(requests, bytes, ClusterTime(0), false)
         };
         let mut tickets = Vec::new();
         while let Ok(ticket) = push(large(LARGE)) {

@@ -2,7 +2,7 @@
 //!
 //! All queued commands are batched into one entry, so they share one log record, one fsync and one message to each peer. Entries
 //! are pipelined: the next one does not wait for the previous one to commit, which is slow when members are far apart. `admission`
-//! bounds the work of each entry.
+//! bounds the work of each entry, and `unlogged` refuses requests for sold-out goods without one.
 //!
 //! On an idle cluster the proposer appends empty entries (ticks) to advance cluster time: when a hold is due or many are about to
 //! be, once a second while any hold has a deadline, and when a clock has been set back.
@@ -28,9 +28,10 @@ use tokio::sync::OwnedSemaphorePermit;
 use crate::host::{Host, detach};
 use crate::raft::admission::EntryAdmission;
 use crate::raft::archive_lookup::ArchiveLookups;
-use crate::raft::cluster_clock::Clock;
+use crate::raft::clock::Clock;
 use crate::raft::peer_monitor::PeerMonitor;
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
+use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::Machine;
 use crate::raft::versions::SupportedVersions;
 use crate::storage::applied_state::State;
@@ -43,7 +44,7 @@ const UTC_TOLERANCE_MS: u64 = 1000;
 
 /// The longest interval between log entries while any hold (reservation) has an expiry deadline, in milliseconds. A restarted
 /// member resumes cluster time from the last timestamp in the log. If no running peer can supply the current time (see
-/// `clock_sync`), this interval therefore bounds how much of a hold's elapsed lifetime is forgotten.
+/// `clock::sync`), this interval therefore bounds how much of a hold's elapsed lifetime is forgotten.
 const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
 /// The longest that the proposer waits before it checks again for due holds or a change of leader.
@@ -83,6 +84,7 @@ pub struct Proposer<H: Host> {
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     /// The source of UTC, used to maintain its offset from cluster time.
     pub monitor: Arc<PeerMonitor<H>>,
+    pub reads: Arc<ReadRounds<H>>,
     pub lookups: ArchiveLookups<H>,
     /// The maximum number of commands in one entry. A single caller's batch may exceed it.
     pub max_entry_commands: usize,
@@ -126,6 +128,7 @@ impl<H: Host> Proposer<H> {
             proposer.delay_to_fill_batch(admission.must_drain()).await;
             proposer.yield_to_fill_batch().await;
             let mut callers = proposer.next().await;
+            let may_refuse = proposer.prepare_refusals(&mut callers).await;
             let needed = proposer.inflight.needed(callers.iter().map(QueuedCommands::bytes).sum());
             permit.merge(proposer.inflight.take(needed - 1).await);
             proposer.wait_for_current_term().await;
@@ -144,6 +147,10 @@ impl<H: Host> Proposer<H> {
             callers.extract_if(.., |caller| caller.is_expired(now)).for_each(QueuedCommands::give_back);
             let footprint =
                 admission.run(&proposer.state, &proposer.queue, &mut callers, lookup.as_ref(), now);
+            // An entry would correct the offset first, and a launch starts by UTC.
+            if may_refuse && proposer.new_utc_offset(now, &[]).is_none() {
+                proposer.refuse_unlogged(&mut callers, lookup.as_ref(), now);
+            }
             callers.retain(QueuedCommands::hand_over);
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;

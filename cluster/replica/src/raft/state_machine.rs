@@ -12,7 +12,7 @@ use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 
 use crate::host::disk::Disk;
 use crate::host::{Host, detach};
-use crate::raft::cluster_clock::Clock;
+use crate::raft::clock::Clock;
 use crate::storage::applied_state::{At, State};
 
 use crate::storage::log::Log;

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Instant;
 
-use holdfast_model::{Applied, ArchiveBounds, Command, Entry, Inventory, Record, Seq};
+use holdfast_model::{
+    Applied, ArchiveBounds, ArchiveLookup, ClusterTime, Command, Entry, Inventory, Record, Request, Seq,
+};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
@@ -22,6 +24,16 @@ use crate::types::{Impediment, LedgerError, LogIdRecord, MembershipRecord};
 pub trait ApplyObserver: Send + Sync {
     /// Called after an entry of commands is applied. `state` is the resulting inventory.
     fn applied(&self, at: LogIdRecord, entry: &Entry, applied: &Applied, state: &Inventory);
+
+    /// Called when the leader refuses `requests` at `now` without an entry, from its `state` after entry `at`.
+    fn refused(
+        &self,
+        at: LogIdRecord,
+        now: ClusterTime,
+        requests: &[Request],
+        applied: &Applied,
+        state: &Inventory,
+    );
 
     /// Called when the whole state is replaced, either by recovery at start-up or by a snapshot from the leader.
     fn replaced(&self, at: Option<LogIdRecord>, state: &Inventory);
@@ -190,10 +202,29 @@ impl State {
         self.meters.apply.since(start);
         let has_lookup =
             entry.requests.last().is_some_and(|last| matches!(last.command, Command::ArchiveLookup(_)));
-        self.meters.applied(entry.requests.len() - usize::from(has_lookup), &applied);
+        holdfast_metrics::add(&self.meters.commands, (entry.requests.len() - usize::from(has_lookup)) as u64);
         self.log_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
         self.advance(last.index);
         Ok(applied)
+    }
+
+    /// Returns the refusals for the requests of each of `callers`, up to the first that needs an entry. It changes nothing, but runs the
+    /// rules, which take the write lock.
+    pub fn refuse_unlogged<'a>(
+        &self,
+        callers: impl Iterator<Item = &'a [Request]>,
+        lookup: Option<&ArchiveLookup>,
+        now: ClusterTime,
+    ) -> Vec<Applied> {
+        let mut at = self.at.write();
+        let refuse = |requests| {
+            let (last, applied) = (at.last?, at.inventory.refuse_unlogged(requests, lookup, now)?);
+            if let Some(observer) = &self.observer {
+                observer.refused(last, now, requests, &applied, &at.inventory);
+            }
+            Some(applied)
+        };
+        callers.map_while(refuse).collect()
     }
 
     /// Applies an entry without commands: a blank entry or a membership change.

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, HashMap};
 use std::mem::discriminant;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::AtomicU64;
 
 use holdfast_metrics::{Histogram, SIZES};
-use holdfast_model::{Applied, Refusal, RowKey, Source};
+use holdfast_model::{Refusal, Reply, RowKey, Source};
 use parking_lot::Mutex;
 
 use crate::host::network::Channel;
@@ -26,6 +26,8 @@ pub struct Meters {
     pub not_handed: AtomicU64,
     /// The number of commands that this member proposed without learning whether they were committed.
     pub unknown: AtomicU64,
+    /// The number of commands that this member refused as the leader without a log entry.
+    pub unlogged: AtomicU64,
     /// The number of commands in all applied entries, whichever member proposed them.
     pub commands: AtomicU64,
     /// The number of leader changes that this member has observed.
@@ -55,6 +57,7 @@ impl Default for Meters {
             applied_here: AtomicU64::new(0),
             not_handed: AtomicU64::new(0),
             unknown: AtomicU64::new(0),
+            unlogged: AtomicU64::new(0),
             commands: AtomicU64::new(0),
             leader_changes: AtomicU64::new(0),
             entry_commands: Histogram::new(SIZES),
@@ -67,12 +70,11 @@ impl Default for Meters {
 }
 
 impl Meters {
-    /// Counts the commands and rejections of an applied entry. An aborted atomic batch counts only the commands that caused the
+    /// Counts the refusals that this member returns to a caller. An aborted atomic batch counts only the commands that caused the
     /// abort, and neither its marker nor the commands that were undone.
-    pub(crate) fn applied(&self, commands: usize, applied: &Applied) {
-        self.commands.fetch_add(commands as u64, Ordering::Relaxed);
+    pub(crate) fn count_refusals(&self, replies: &[Reply]) {
         let refusals = || {
-            let all = applied.replies.iter().filter_map(|reply| reply.result.as_ref().err());
+            let all = replies.iter().filter_map(|reply| reply.result.as_ref().err());
             all.filter(|refusal| !matches!(refusal, Refusal::BatchAborted))
         };
         if refusals().next().is_none() {
@@ -101,8 +103,7 @@ impl Meters {
         calls.iter().map(|((peer, channel), times)| (*peer, name(*channel), times.clone())).collect()
     }
 
-    /// Returns one example and a count for each kind of rejection since this member started. Members that have applied the same
-    /// entries since they started report the same counts.
+    /// Returns one example and a count for each kind of refusal that this member has returned as the leader since it started.
     #[must_use]
     pub fn refusals(&self) -> Vec<(Refusal, u64)> {
         self.refused.lock().kinds.clone()
@@ -173,7 +174,7 @@ impl RefusalCounts {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_model::{Reply, Seq, ShortLine};
+    use holdfast_model::{Seq, ShortLine};
 
     use super::*;
 
@@ -181,23 +182,23 @@ mod tests {
         RowKey { store: "S1".parse().unwrap(), item: format!("I{item}").parse().unwrap() }
     }
 
-    fn short_of(items: impl IntoIterator<Item = usize>) -> Applied {
+    fn short_of(items: impl IntoIterator<Item = usize>) -> Vec<Reply> {
         let line = |item| ShortLine { row: row(item), requested: 2, available: 1 };
         let refused = |item| Reply {
             result: Err(Refusal::InsufficientStock { lines: vec![line(item)], omitted: 0 }),
             seq: Seq(0),
             replayed: false,
         };
-        Applied { replies: items.into_iter().map(refused).collect(), ..Applied::default() }
+        items.into_iter().map(refused).collect()
     }
 
     #[test]
     fn an_aborted_batch_counts_only_the_command_that_was_refused() {
-        let mut applied = short_of([7]);
+        let mut replies = short_of([7]);
         let aborted = Reply { result: Err(Refusal::BatchAborted), seq: Seq(0), replayed: false };
-        applied.replies.splice(..0, [aborted.clone(), aborted]);
+        replies.splice(..0, [aborted.clone(), aborted]);
         let meters = Meters::default();
-        meters.applied(3, &applied);
+        meters.count_refusals(&replies);
         assert!(matches!(meters.refusals()[..], [(Refusal::InsufficientStock { .. }, 1)]));
     }
 
@@ -205,11 +206,9 @@ mod tests {
     fn the_most_refused_row_is_reported_when_there_are_more_rows_than_counters() {
         let meters = Meters::default();
         for round in 0..4 {
-            meters.applied(50, &short_of(std::iter::repeat_n(7, 50)));
-            meters.applied(
-                REFUSED_ROWS,
-                &short_of((0..REFUSED_ROWS).map(|item| 1000 + item + round * REFUSED_ROWS)),
-            );
+            meters.count_refusals(&short_of(std::iter::repeat_n(7, 50)));
+            meters
+                .count_refusals(&short_of((0..REFUSED_ROWS).map(|item| 1000 + item + round * REFUSED_ROWS)));
         }
         let most = meters.most_refused(2);
         assert_eq!(most[0].0, row(7));

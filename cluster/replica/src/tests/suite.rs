@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 use crate::host::ProductionHost;
 use crate::host::file_disk::FileDisk;
-use crate::raft::cluster_clock::Clock;
+use crate::raft::clock::Clock;
 use crate::raft::state_machine::Machine;
 use crate::storage::applied_state::{At, State};
 use crate::storage::archive::Archive;

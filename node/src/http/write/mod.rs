@@ -23,7 +23,7 @@ mod withheld;
 pub use background::BackgroundTurn;
 pub use count_lookup::read_in_turns;
 pub use idempotency::keyed;
-pub use leader::administer;
+pub use leader::{Attempt, administer, on_leader};
 pub use lots::{Reviewed, block_lots, carry_lots, today, with_lots};
 pub use period_closing::close_periods;
 pub use pipeline::{execute, execute_async, serve};

@@ -4,7 +4,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{
     ARCHIVE_VERSION, Admission, Applied, ArchiveLookup, Command, ConfigChange, Entry, Fetched, Inventory,
-    MODEL_VERSION, Record, Reply, Request, Seq, Setting, VERSION_10, Verdict,
+    LOWEST_SERVED_VERSION, MODEL_VERSION, Record, Reply, Request, Seq, Setting, VERSION_10, Verdict,
 };
 
 use super::archive::Archive;
@@ -201,7 +201,14 @@ impl Run {
         self.trace("entry", &[(self.log.len(), entry.stamp, utc_offset_ms)]);
         self.trace("  request", &entry.requests);
         let covered = self.state.archive_bounds().covered;
+        let unlogged = self.refuse_first_request(&entry)?;
         let applied = self.apply(&entry);
+        if let Some(refused) = unlogged {
+            let explanation = applied.explanations.first().filter(|(position, _)| *position == 0);
+            let agrees =
+                refused.replies[0] == applied.replies[0] && refused.explanations.first() == explanation;
+            ensure(agrees, "unlogged: a refusal differs from that of its entry", &(&refused, &applied))?;
+        }
 
         if let Some(Command::ArchiveLookup(lookup)) = entry.requests.last().map(|last| &last.command) {
             let is_accepted = applied.replies.last().is_some_and(|reply| reply.result.is_ok());
@@ -217,6 +224,21 @@ impl Run {
         check_retry(&mut loaded, &entry, &applied, |copy, requests| self.with_lookups(copy, requests))?;
         self.follower = Some(loaded).filter(|loaded| loaded.digest() == self.state.digest());
         Ok(())
+    }
+
+    /// The refusal that a leader would give to the entry's first request without the entry, if any.
+    fn refuse_first_request(&mut self, entry: &Entry) -> Result<Option<Applied>, Failure> {
+        if entry.utc_offset_ms.is_some() || self.state.model_version() < LOWEST_SERVED_VERSION {
+            return Ok(None);
+        }
+        let lookup = match entry.requests.last().map(|last| &last.command) {
+            Some(Command::ArchiveLookup(lookup)) => Some(lookup),
+            _ => None,
+        };
+        let (first, digest) = (&entry.requests[..1], self.state.digest());
+        let refused = self.state.refuse_unlogged(first, lookup, entry.stamp);
+        ensure(self.state.digest() == digest, "unlogged: a trial changes the state", &first)?;
+        Ok(refused)
     }
 
     fn apply(&mut self, entry: &Entry) -> Applied {

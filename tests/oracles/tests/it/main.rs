@@ -13,5 +13,6 @@ mod planted;
 mod recordings;
 mod shelves;
 mod stories;
+mod unlogged;
 
 use holdfast_test_allocator as _;

@@ -1,9 +1,9 @@
 //! Checks that each acknowledged write is in the committed log exactly once, with the replies that the client received. A
-//! command that the leader does not admit is not in the log, and splits its batch over several entries.
+//! command that the leader does not admit is not in the log, and splits its batch over several entries. Nor is a sold-out refusal.
 
 use std::collections::BTreeMap;
 
-use holdfast_model::{Applied, Entry, Reply, Seq};
+use holdfast_model::{Applied, Entry, Reply, Request, Seq};
 
 use super::committed::Committed;
 use crate::scheduler::process::sim_nanos;
@@ -19,6 +19,8 @@ struct Attempt {
     requests: usize,
     /// The index of the last log entry with a part of the write, and the replies that applying it produced.
     place: Option<(u64, Vec<Reply>)>,
+    /// The same for the rest of the write, if the leader refused that without an entry. The index is that of the state that it read.
+    unlogged: Option<(u64, Vec<Reply>)>,
     /// Whether the client was told that the write was not applied.
     is_refused: bool,
 }
@@ -34,8 +36,14 @@ pub struct Attempts {
 impl Attempts {
     /// Records the start of an attempt.
     pub fn invoked(&mut self, actor: &str, requests: usize) {
-        let attempt =
-            Attempt { requests, began: sim_nanos(), floor: self.floor, place: None, is_refused: false };
+        let attempt = Attempt {
+            requests,
+            began: sim_nanos(),
+            floor: self.floor,
+            place: None,
+            unlogged: None,
+            is_refused: false,
+        };
         self.all.insert(actor.to_owned(), attempt);
     }
 
@@ -74,6 +82,21 @@ impl Attempts {
         Ok(())
     }
 
+    /// Checks that a refusal without an entry was read from a state that has every entry which clients had observed before it began.
+    pub fn refused(&mut self, index: u64, requests: &[Request], applied: &Applied) -> Result<(), String> {
+        let actor = requests.first().and_then(|request| request.actor.as_ref());
+        let attempt =
+            actor.and_then(|actor| self.all.get_mut(actor.as_str())).ok_or("a request was never sent")?;
+        if index < attempt.floor {
+            return Err(format!(
+                "{actor:?} was refused at {index}, but began after {} had completed",
+                attempt.floor
+            ));
+        }
+        attempt.unlogged = Some((index, applied.replies.clone()));
+        Ok(())
+    }
+
     /// Checks that a write which was reported as not applied is absent from the committed log.
     pub fn not_applied(&mut self, actor: &str) -> Result<(), String> {
         let attempt = self.all.get_mut(actor).ok_or_else(|| format!("{actor} was never sent"))?;
@@ -92,19 +115,20 @@ impl Attempts {
         replies: &[Reply],
         applied_seq: Seq,
     ) -> Result<(), String> {
-        let place = self.all.get(actor).and_then(|attempt| attempt.place.as_ref());
-        let Some((index, expected)) = place else {
+        let parts = || self.all.get(actor).into_iter().flat_map(|it| it.place.iter().chain(&it.unlogged));
+        let Some(&(index, _)) = parts().next_back() else {
             return Err(format!("{actor} was acknowledged, but no member applied it"));
         };
+        let expected = Vec::from_iter(parts().flat_map(|(_, replies)| replies));
         let logged = replies.iter().filter(|reply| !is_not_admitted(reply));
-        if replies.len() != self.all[actor].requests || !logged.eq(expected) {
+        if replies.len() != self.all[actor].requests || !logged.eq(expected.iter().copied()) {
             return Err(format!("{actor} received {replies:?} instead of {expected:?}"));
         }
-        let made = committed.steps.get(index).and_then(|step| step.applied.records.last());
+        let made = committed.steps.get(&index).and_then(|step| step.applied.records.last());
         if made.is_some_and(|last| last.seq() > applied_seq) {
             return Err(format!("{actor} was acknowledged at {applied_seq}, but wrote later records"));
         }
-        self.floor = self.floor.max(*index);
+        self.floor = self.floor.max(index);
         Ok(())
     }
 }

@@ -25,14 +25,15 @@ mod real_time;
 mod sequence;
 mod storefront_ledger;
 pub mod time;
+mod unlogged;
 mod votes;
 
 use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, Movement, Record, Refusal,
-    Reply, Request, RowKey, RowView, Seq,
+    Applied, ClusterTime, Command, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, Movement, Record,
+    Refusal, Reply, Request, RowKey, RowView, Seq,
 };
 use holdfast_oracles::commands::{Checker, Kind};
 use holdfast_oracles::naive::Replies;
@@ -44,7 +45,7 @@ use parking_lot::Mutex;
 
 use crate::coverage::{
     ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, LATE_RAISES, NOT_ADMITTED,
-    RECORD_READS,
+    RECORD_READS, UNLOGGED_REFUSALS,
 };
 use crate::scheduler::process::sim_nanos;
 use crate::workloads::every_command::is_not_admitted;
@@ -57,6 +58,7 @@ use one_effect::OneEffect;
 pub use one_effect::RETRIES;
 use storefront_ledger::StorefrontLedger;
 use time::Time;
+use unlogged::Unlogged;
 use votes::Votes;
 
 /// A leadership transfer within this time of two checks of its target is counted in `ARCHIVE_HANDOVERS`.
@@ -77,6 +79,7 @@ struct Inner {
     checker: Option<Mutex<Checker>>,
     storefront_ledger: Mutex<StorefrontLedger>,
     attempts: Mutex<Attempts>,
+    unlogged: Mutex<Unlogged>,
     votes: Mutex<Votes>,
     time: Mutex<Time>,
     /// The members that recently said that they can accept every write, each with the time in nanoseconds.
@@ -106,6 +109,7 @@ impl Oracle {
             checker: draws_every_command.then(Mutex::default),
             storefront_ledger: Mutex::default(),
             attempts: Mutex::default(),
+            unlogged: Mutex::default(),
             votes: Mutex::default(),
             time: Mutex::default(),
             ready_successors: Mutex::default(),
@@ -309,6 +313,7 @@ impl Oracle {
         let bounds = committed.inventory.archive_bounds();
         let (version, has_records) = (committed.inventory.model_version(), !committed.records.is_empty());
         let own = committed.take(at, entry);
+        self.report_if_failed("unlogged", self.0.unlogged.lock().committed(at, entry));
         self.report_if_failed("agreement", agreement::first(&committed, member, &own, applied, state));
         let is_stale = lookup::is_stale(entry, bounds.covered);
         self.report_if_failed("archive", lookup::check(entry, applied, is_stale));
@@ -425,6 +430,26 @@ impl ApplyObserver for Observer {
             format!("n{} applied {}.{} up to {}", self.member, at.term, at.index, state.last_seq())
         });
         self.oracle.applied(self.member, at, entry, applied, state);
+    }
+
+    fn refused(
+        &self,
+        at: LogIdRecord,
+        now: ClusterTime,
+        requests: &[Request],
+        applied: &Applied,
+        state: &Inventory,
+    ) {
+        let Inner { world, committed, unlogged, attempts, .. } = &*self.oracle.0;
+        world.trace(&[self.member, at.index], || {
+            format!("n{} refused {requests:?} after {}", self.member, at.index)
+        });
+        world.cover(|coverage| coverage.count(UNLOGGED_REFUSALS, 1));
+        let committed = committed.lock();
+        let checked = unlogged.lock().refused(&committed, (at, now), (requests, applied), state);
+        self.oracle.report_if_failed("unlogged", checked);
+        let checked = attempts.lock().refused(committed.upto(at.index).0, requests, applied);
+        self.oracle.report_if_failed("real_time", checked);
     }
 
     fn replaced(&self, at: Option<LogIdRecord>, state: &Inventory) {

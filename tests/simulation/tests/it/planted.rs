@@ -57,6 +57,7 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         Bug::ElectionOutrunsDisk | Bug::PreVoteTieNotBroken => &["liveness"],
         Bug::HistoriesNotCompared => &["rollback"],
         Bug::OwnClockTrusted => &["utc"],
+        Bug::RefusedAheadOfTheLog => &["unlogged"],
         Bug::FeedBeyondCommitted => &["feed"],
         Bug::TimeBeyondYear9999 | Bug::AuditExpectsFinalRefund => &["invariants"],
     }
@@ -65,13 +66,14 @@ fn expected(bug: Bug) -> &'static [&'static str] {
 /// The seed that caught a bug last, as the test prints it. A change to the simulation can outdate it, which only costs time.
 fn last_catching_seed(bug: Bug) -> u64 {
     match bug {
-        Bug::WallClockInStamp => 2,
-        Bug::DamageTakenForTorn | Bug::FeedBeyondCommitted | Bug::DeferredSoldAtPayment => 3,
-        Bug::ArchiveGapIgnored => 5,
+        Bug::WallClockInStamp | Bug::AcknowledgedBeforeSync => 2,
+        Bug::ReturnedTwice | Bug::FeedBeyondCommitted | Bug::DeferredSoldAtPayment => 3,
+        Bug::ArchiveGapIgnored => 4,
+        Bug::PurgedBeyondOlderSnapshot => 5,
         Bug::ElectionOutrunsDisk => 6,
-        Bug::RefusedForAHoldThatIsOver => 9,
-        Bug::PurgedBeyondOlderSnapshot => 10,
-        Bug::OwnClockTrusted | Bug::ReturnedTwice => 11,
+        Bug::RefusedForAHoldThatIsOver | Bug::RefusedAheadOfTheLog => 9,
+        Bug::DamageTakenForTorn => 10,
+        Bug::OwnClockTrusted => 17,
         Bug::LeaseForgotten => 35,
         Bug::ConfirmedAfterExpiry => 41,
         _ => 1,

@@ -21,6 +21,8 @@ use crate::{ArchivedRecord, Description, Movement, MovementDetail, QtyCounts, Re
 pub struct Step {
     pub records: Vec<Record>,
     pub trim_before: Option<Seq>,
+    /// Whether there is no entry, and the leader only asks whether a basket would be refused. See [`Inventory::refuse_unlogged`].
+    pub(crate) is_trial: bool,
     /// The records that the leader found in the archive for this entry.
     pub(crate) found: BTreeMap<ArchiveId, ArchivedRecord>,
     /// The movements of the current command that took their row across a threshold.

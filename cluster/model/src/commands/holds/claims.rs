@@ -75,7 +75,8 @@ impl Inventory {
             self.cap_claims(&basket.terms, &mut claims, plan)?;
         }
         self.grant(step, &basket.terms, &mut claims, request.allow_partial)?;
-        Ok((claims, launches))
+        // A trial ends before the first change. It has no overdue holds, so `grant` has expired none.
+        if step.is_trial { Err(Refusal::BatchAborted) } else { Ok((claims, launches)) }
     }
 
     /// For a partial grant, distributes each launch's remaining allowance over the lines that have stock, in order. If that leaves nothing

@@ -10,7 +10,7 @@ use crate::tables::holds::HoldSortKey;
 impl Inventory {
     /// The units due on a row between now and the request's `accept_until`. It is 0 without that date, and for an immediate order.
     #[inline]
-    pub(super) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
+    pub(crate) fn acceptable_incoming(&self, terms: &Terms<'_>, row: RowSlot) -> u64 {
         let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
         // A payment would take the goods off the books before they are there, and the next count would put them on sale again.
         let is_immediate = |(order, is_immediate)| {

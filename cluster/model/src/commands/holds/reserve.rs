@@ -20,6 +20,10 @@ impl<'a> Handler<'a> for Reserve<'a> {
         }
     }
 
+    fn new_basket(&self) -> Option<(&HoldRequest<'a>, &Basket<'a>)> {
+        Some((&self.request, &self.basket))
+    }
+
     fn work(&self, scale: &Scale<'_>) -> Work {
         Work { sets_lines: true, ..scale.once() }
     }

@@ -41,6 +41,10 @@ impl<'a> Handler<'a> for PlaceOrder<'a> {
         check.whole_order(self.id)
     }
 
+    fn new_basket(&self) -> Option<(&HoldRequest<'a>, &Basket<'a>)> {
+        (!self.is_cart).then_some((&self.hold, &self.basket))
+    }
+
     fn work(&self, scale: &Scale<'_>) -> Work {
         let supplying = if self.is_cart {
             scale.supplying(ArchiveId::Hold(self.hold.hold), self.basket.terms.rerouting)

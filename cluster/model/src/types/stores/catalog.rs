@@ -94,7 +94,7 @@ pub struct UnitConversion {
 tagged! {
     /// Why and since when an item must not be sold.
     pub struct StopSale {
-        /// What staff are told, such as the number of a recall.
+        /// The reason that staff see, such as the number of a recall.
         1 => pub reason: Option<Reason>,
         /// When the sale was stopped. A later change of the reason keeps it.
         2 => pub since: UtcMillis,

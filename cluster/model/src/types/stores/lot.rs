@@ -147,7 +147,7 @@ tagged! {
         1 => pub item: Option<ItemId>,
         /// The lot's code, which is always set.
         2 => pub code: Option<LotCode>,
-        /// What staff are told, such as the number of a recall.
+        /// The reason that staff see, such as the number of a recall.
         3 => pub reason: Option<Reason>,
         /// When the sale was stopped. A later change of the reason keeps it.
         4 => pub since: UtcMillis,

@@ -1,7 +1,7 @@
 //! Handlers that give an operator a view of the whole cluster from one node: every member's status, the counts of refused
 //! commands, and each store's webhook delivery progress.
 
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::header::AUTHORIZATION;
 use axum::http::{HeaderMap, HeaderValue, Uri};
 use axum::response::Response;
@@ -17,6 +17,7 @@ use crate::http::App;
 use crate::http::forward::{QUERY_TIMEOUT, QueryResponse};
 use crate::http::metrics::refusal_counts;
 use crate::http::read_path::parse_query;
+use crate::http::write::{Attempt, BufferedRequest, on_leader};
 
 /// The largest response accepted from a member or service, in bytes. It fits a page of ten thousand stores.
 const MAX_RESPONSE_BYTES: usize = 8 << 20;
@@ -58,8 +59,15 @@ async fn member_state(app: &App, member: &MemberStatus, credentials: Option<&Hea
     NodeState { id: at.id, http: at.http.clone(), voter: member.voter, status, error }
 }
 
-async fn refusals(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let limit = parse_query(&uri, &["limit"])?.limit()?;
+/// Only the leader refuses commands, so a follower forwards the request.
+async fn refusals(State(app): State<App>, request: Request) -> HandlerResult {
+    let limit = parse_query(request.uri(), &["limit"])?.limit()?;
+    let request = BufferedRequest::read_with_query(&app, request, &["limit"]).await?;
+    let other_leader = || app.replica().leading().filter(|leader| leader.id != app.replica().me().id);
+    let attempt = |_| std::future::ready(other_leader().map_or(Attempt::Done(()), Attempt::Elsewhere));
+    if let Err(response) = on_leader(&app, &request, true, attempt).await {
+        return Ok(response);
+    }
     let meters = app.replica().meters();
     let refused = |(code, count)| RefusedCode { code, count };
     let mut codes: Vec<RefusedCode> = refusal_counts(&app).into_iter().map(refused).collect();

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use holdfast_kit::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
+use holdfast_kit::{Cluster, Http, OrderService, Requirement, Sync, skip};
 use serde_json::json;
 
 /// The exit code of `scripts/lib/tool promtool` when promtool cannot be installed.
@@ -106,13 +106,12 @@ async fn every_process_exports_valid_prometheus_metrics() {
         assert!(sample(&text, name) > 0.0, "{name}: {text}");
     }
     assert!(text.contains("holdfast_peer_round_trip_seconds_bucket{peer="), "{text}");
-    // Metrics of the replicated state are the same on a follower once it has applied the entries.
+    // Only the leader counts a refusal, and a follower's overview shows the leader's counts.
+    cluster.equal_digests().await;
     let follower = cluster.follower_http().await;
-    eventually("a follower counts the refusal too", || async {
-        let text = scrape(&follower).await;
-        text.contains("holdfast_refusals_total{code=\"insufficient_stock\"} 1\n").then_some(())
-    })
-    .await;
+    assert!(!scrape(&follower).await.contains("holdfast_refusals_total{"));
+    let overview = follower.get("/refusals").await.expect(200).body;
+    assert_eq!(overview["codes"], json!([{"code": "insufficient_stock", "count": 1}]));
 
     let order_metrics = scrape(&order.http()).await;
     let sync_metrics = scrape(&sync.http()).await;

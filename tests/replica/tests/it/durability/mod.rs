@@ -11,6 +11,7 @@ mod expiry;
 mod identity;
 mod member;
 mod reads;
+mod refusals;
 mod restart;
 mod snapshot_check;
 mod snapshots;

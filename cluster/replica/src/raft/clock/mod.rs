@@ -5,6 +5,9 @@
 //! backwards. A member that kept a reading ahead of the leader's would make time jump when it became leader, and holds would
 //! expire early. A member's own stamps do not set its clock back, since they are always applied later than they were issued.
 
+pub mod majority;
+pub mod sync;
+
 use std::time::Duration;
 
 use holdfast_model::ClusterTime;
