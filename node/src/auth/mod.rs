@@ -166,7 +166,11 @@ impl Auth {
         };
         let is_forwarded = self.rate_limiter.is_some() && is_write(access) && !replica.leads();
         let rate_limiter = if is_forwarded { &self.forwarding_limiter } else { &self.rate_limiter };
-        let counted = rate_limiter.as_ref().map(|rate_limiter| rate_limiter.count(caller.name.as_str()));
+        let counted = rate_limiter.as_ref().map(|rate_limiter| {
+            // `POST /calls` passes its own count to its first call, so that the request costs as much as its calls.
+            let passed_on = request.extensions().get::<RateLimitStatus>().copied();
+            passed_on.unwrap_or_else(|| rate_limiter.count(caller.name.as_str()))
+        });
         if let Some(over) = counted.filter(|left| left.is_over) {
             return (Err(over.problem(caller.name.as_str())), counted);
         }

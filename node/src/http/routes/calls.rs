@@ -9,8 +9,8 @@ use axum::http::{HeaderMap, HeaderValue, Method, Uri};
 use futures_util::future::join_all;
 use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
-use holdfast_http::Delayed;
 use holdfast_http::response::{HandlerResult, malformed, problem, with_body};
+use holdfast_http::{Delayed, RateLimitStatus};
 use holdfast_model::codec;
 
 use super::dispatch::{CallRouter, dispatch};
@@ -35,11 +35,11 @@ pub async fn calls(
         .map_err(|error| malformed(format!("the body cannot be read: {error}")))?;
     let credentials = buffered.parts.headers.get(AUTHORIZATION);
     let delay = buffered.parts.extensions.get::<Delayed>().copied();
-    let answers =
-        join_all(calls.into_iter().map(|call| execute(&app, &each, credentials, delay, call))).await;
+    let mut counted = buffered.parts.extensions.get::<RateLimitStatus>().copied();
+    let execute = |call| execute(&app, &each, credentials, (delay, counted.take()), call);
+    let answers = join_all(calls.into_iter().map(execute)).await;
     let mut response = with_body(200, OCTET_STREAM, codec::encode(&answers));
-    // The embedded requests were rate limited individually. Copying the last one's rate limit headers keeps the outer request
-    // from being counted as well.
+    // The embedded requests were rate limited individually, so the last one's headers show what is left.
     let limits = answers.last().map(|answer| answer.headers.iter()).into_iter().flatten();
     for (name, value) in limits.filter(|(name, _)| name.starts_with(header::RATE_LIMIT)) {
         if let (Ok(name), Ok(value)) = (name.parse::<axum::http::HeaderName>(), HeaderValue::from_str(value))
@@ -54,13 +54,16 @@ async fn execute(
     app: &App,
     CallRouter(router): &CallRouter,
     credentials: Option<&HeaderValue>,
-    delay: Option<Delayed>,
+    (delay, counted): (Option<Delayed>, Option<RateLimitStatus>),
     call: WireCall,
 ) -> WireAnswer {
     let response = match request(credentials, call) {
         Ok(mut request) => {
             if let Some(delay) = delay {
                 request.extensions_mut().insert(delay);
+            }
+            if let Some(counted) = counted {
+                request.extensions_mut().insert(counted);
             }
             let Ok(response) = dispatch(app.clone(), router.clone(), request).await;
             response

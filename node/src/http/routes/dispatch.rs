@@ -32,6 +32,9 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
         true => app.auth().authorize(app.replica(), &mut request).await,
         false => (Ok(()), None),
     };
+    if let Some(counted) = counted.filter(|_| request.uri().path() == CALLS_PATH) {
+        request.extensions_mut().insert(counted);
+    }
     let response = match authorized
         .and_then(|()| check_history(&app, &request))
         .and_then(|()| check_epoch(&app, &request))

@@ -1,6 +1,8 @@
 //! Each caller has its own rate limit in every service.
 
+use holdfast_api::{CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls};
 use holdfast_kit::{Cluster, OrderService, Sync, eventually};
+use holdfast_model::codec;
 use reqwest::Method;
 
 use super::authorization::{key, service_key_file};
@@ -63,4 +65,18 @@ async fn the_rate_limit_applies_to_each_caller_separately() {
     limited.expect_problem(429, "rate_limited");
     let valid = key(&admin, "known", &["read"], None).await;
     admin.with_key(Some(&valid)).get("/config").await.expect(200);
+}
+
+#[tokio::test]
+async fn a_coalesced_request_counts_as_its_calls_and_no_more() {
+    let mut cluster = Cluster::start_with_auth(1, &["--rate-limit", "20"]).await;
+    let secret = key(&cluster.leader_http().await, "shop", &["sell"], None).await;
+    let call =
+        WireCall { method: "POST".into(), path: "/holds".into(), headers: Vec::new(), body: "{}".into() };
+    let url = format!("http://{}{CALLS_PATH}", cluster.nodes[0].http_address);
+    let request =
+        holdfast_kit::plain_client().post(url).bearer_auth(secret).header("content-type", OCTET_STREAM);
+    let response = request.body(codec::encode(&WireCalls(vec![call; 20]))).send().await.unwrap();
+    let answers: Vec<WireAnswer> = codec::decode(&response.bytes().await.unwrap()).unwrap();
+    assert_eq!(Vec::from_iter(answers.iter().map(|answer| answer.status)), [400; 20], "{answers:?}");
 }
