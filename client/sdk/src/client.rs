@@ -2,10 +2,11 @@
 //! succeeds, is refused or times out.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_api::{Epoch, ErrorCode, Hold, Problem};
+use holdfast_api::{Epoch, ErrorCode, Problem};
 use holdfast_model::{Command, Description};
 use reqwest::Method;
 use reqwest::header::HeaderValue;
@@ -16,8 +17,9 @@ use tokio::time::Instant;
 use crate::transport::attempt::{Answer, Attempt, Call, Payload, attempt};
 use crate::transport::backoff::Backoff;
 use crate::transport::cluster::Cluster;
+use crate::transport::coalescing_queue::Turn;
 use crate::transport::endpoint::Endpoints;
-use crate::transport::fast_path::{FastPath, FastPathResult, hold_result};
+use crate::transport::fast_path::{self, FastPathResult, FromOutcome};
 use crate::transport::nodes::{Nodes, Target};
 use crate::transport::pool::Transport;
 use crate::{Error, Options};
@@ -31,7 +33,6 @@ pub struct Client {
     cluster: Cluster,
     options: Arc<Options>,
     key: Option<Arc<str>>,
-    fast_path: Option<Arc<FastPath>>,
 }
 
 impl Client {
@@ -49,7 +50,7 @@ impl Client {
     ) -> Result<Self, Error> {
         let Endpoints { addresses, has_https } = Endpoints::parse(endpoints)?;
         let cluster = Cluster::new(addresses, Transport::new(&options)?.requiring_tls(has_https));
-        Ok(Self { cluster, options: Arc::new(options), key: None, fast_path: None })
+        Ok(Self { cluster, options: Arc::new(options), key: None })
     }
 
     /// Returns a client that sends `key` as the idempotency key of every write. Use it for one write only: a second write to the
@@ -92,7 +93,7 @@ impl Client {
     #[must_use]
     pub fn in_epoch(&self, epoch: &Epoch) -> Self {
         let mut client = self.with_transport(self.transport().in_epoch(epoch));
-        (client.cluster.coalescer, client.fast_path) = (None, None);
+        client.cluster.coalescer = None;
         client
     }
 
@@ -100,7 +101,7 @@ impl Client {
     #[must_use]
     pub fn with_staff(&self, name: &Description) -> Self {
         let mut client = self.with_transport(self.transport().with_staff(name));
-        (client.cluster.coalescer, client.fast_path) = (None, None);
+        client.cluster.coalescer = None;
         client
     }
 
@@ -117,15 +118,21 @@ impl Client {
         client
     }
 
-    /// Returns a client that coalesces small concurrent writes into one request, for a process that serves many callers. This
-    /// greatly reduces the cost per write for both client and leader, most of all for creating, confirming and releasing whole
-    /// holds. Each write gets the same response as if it had been sent alone, but only when all writes in its request have
-    /// finished.
+    /// Returns a client that sends every call as a request of its own.
+    #[must_use]
+    pub fn without_coalescing(&self) -> Self {
+        let mut client = self.clone();
+        client.cluster.coalescer = None;
+        client
+    }
+
+    /// Returns a client whose small concurrent writes share a request, as they do by default. That greatly reduces the cost per write
+    /// for both client and leader, most of all for holds, orders and payments. Each write gets the response that it would get alone.
     #[must_use]
     pub fn with_coalescing(&self) -> Self {
         let mut client = self.clone();
         if !self.transport().has_own_headers() {
-            (client.cluster.coalescer, client.fast_path) = (Some(Arc::default()), Some(Arc::default()));
+            client.cluster.coalescer.get_or_insert_default();
         }
         client
     }
@@ -139,7 +146,7 @@ impl Client {
         let Endpoints { addresses, has_https } = Endpoints::parse(endpoints)?;
         let mut cluster = Cluster::new(addresses, self.transport().clone().requiring_tls(has_https));
         cluster.coalescer = self.cluster.coalescer.is_some().then(Arc::default);
-        Ok(Self { cluster, options: self.options.clone(), key: None, fast_path: None })
+        Ok(Self { cluster, options: self.options.clone(), key: None })
     }
 
     /// Starts following the cluster's membership in the background, until the last clone of this client is dropped. The first
@@ -214,15 +221,7 @@ impl Client {
         call: &Call<'_>,
     ) -> Result<T, Error> {
         let target = Target { address: node.to_owned(), forwards: false };
-        match attempt(
-            self.transport(),
-            self.cluster.coalescer.as_ref(),
-            &target,
-            call,
-            self.options.call_timeout,
-        )
-        .await
-        {
+        match attempt(self.transport(), None, &target, call, self.options.call_timeout).await {
             Attempt::Done { answer, .. } => parse(&answer.body),
             Attempt::Refused { problem, .. } => Err(Error::Refused(problem)),
             Attempt::NotAccepted { detail, problem, .. } => Err(Error::Unavailable { detail, problem }),
@@ -248,33 +247,39 @@ impl Client {
         }
     }
 
-    /// Creates, confirms or releases a whole hold. The hold ID makes the request idempotent. If the fast path (coalesced binary
-    /// batches) is enabled, tries `command` on it first, and falls back to sending `body` to `path` if that gives no final
-    /// result.
-    pub(crate) async fn change_hold<B: Serialize>(
+    /// Sends a call of a checkout, whose id makes it idempotent. If other such calls are in flight, it tries `command` on the fast path
+    /// first. Otherwise, or if that gives no final result, it sends `body` to `path`.
+    pub(crate) async fn change_quickly<B: Serialize, T: FromOutcome + DeserializeOwned>(
         &self,
         path: &str,
         body: &B,
         command: Command,
-    ) -> Result<Hold, Error> {
+    ) -> Result<T, Error> {
         let Options { call_timeout, attempt_timeout, .. } = *self.options;
         let deadline = Instant::now() + call_timeout;
-        let mut seen = AttemptHistory::default();
-        if let Some(fast_path) = &self.fast_path
+        let (mut seen, mut _busy) = (AttemptHistory::default(), None);
+        if let Some(coalescer) = &self.cluster.coalescer
+            && !coalescer.is_rate_limited.load(Ordering::Relaxed)
             && self.key.is_none()
             && self.transport().traceparent().is_none()
         {
             let target = self.cluster.target(true, deadline).await;
-            let left = deadline.saturating_duration_since(Instant::now());
-            match fast_path.send(&self.cluster, target, command, attempt_timeout.min(left)).await {
-                FastPathResult::Done(reply) => {
-                    if let Some(done) = hold_result(reply) {
-                        return done;
+            let limit = deadline.min(Instant::now() + attempt_timeout);
+            match fast_path::enter(&coalescer.commands, &self.cluster, &target, (command, limit)) {
+                Turn::Single(busy) => (_busy, seen.next_target) = (busy, Some(target)),
+                Turn::Queued(result) => match tokio::time::timeout_at(limit, result).await {
+                    Ok(Ok(FastPathResult::Applied(outcome))) => {
+                        let unexpected = || Error::Protocol(format!("unexpected reply: {outcome:?}"));
+                        return T::from_outcome(&outcome).ok_or_else(unexpected);
                     }
-                }
-                FastPathResult::NotDone => {}
-                FastPathResult::Overloaded(wait) => seen.asked_wait = Some(wait),
-                FastPathResult::Unknown(detail) => seen.unknown = Some(detail),
+                    Ok(Ok(FastPathResult::Refused(problem))) if !problem.code.retryable() => {
+                        return Err(Error::Refused(problem));
+                    }
+                    Ok(Ok(FastPathResult::Refused(_)) | Err(_)) => {}
+                    Ok(Ok(FastPathResult::Overloaded(wait))) => seen.asked_wait = Some(wait),
+                    Ok(Ok(FastPathResult::Unknown(detail))) => seen.unknown = Some(detail),
+                    Err(_) => seen.unknown = Some("the request timed out".to_owned()),
+                },
             }
         }
         let call = Call {
@@ -313,7 +318,10 @@ impl Client {
         // Set once redirects go in a circle, as they do when a port mapping hides the leader's address behind another node.
         let mut must_forward = false;
         loop {
-            let mut target = self.cluster.target(!call.is_read(), deadline).await;
+            let mut target = match seen.next_target.take() {
+                Some(target) => target,
+                None => self.cluster.target(!call.is_read(), deadline).await,
+            };
             target.forwards |= must_forward;
             let node = &target.address;
             let left = deadline.saturating_duration_since(Instant::now());
@@ -406,6 +414,8 @@ struct AttemptHistory {
     unknown: Option<String>,
     /// The delay that the node requested with `Retry-After`.
     asked_wait: Option<Duration>,
+    /// The node that has been chosen and not tried yet. Choosing again would skip it.
+    next_target: Option<Target>,
 }
 
 impl AttemptHistory {

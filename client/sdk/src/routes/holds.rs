@@ -29,7 +29,7 @@ impl Client {
         mut body: LineReservation,
     ) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        self.write_hold(&writes::RESERVE, (store.clone(), item.clone()), &body).await
+        self.write_quickly(&writes::RESERVE, (store.clone(), item.clone()), &body).await
     }
 
     /// Confirms all or part of a hold on one item in one store. The confirmed units are sold.
@@ -51,7 +51,7 @@ impl Client {
     /// and a retry returns the same choice. Generates a hold ID if the body has none.
     pub async fn hold_sourced(&self, mut body: NewSourcedHold) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        self.write_hold(&writes::CREATE_HOLD, (), &body).await
+        self.write_quickly(&writes::CREATE_HOLD, (), &body).await
     }
 
     /// Fetches the hold (stock reservation) with this ID.
@@ -66,12 +66,12 @@ impl Client {
 
     /// Confirms a whole hold, or only the lines given in `body`. The confirmed units are sold. By default, it is refused if they are gone.
     pub async fn confirm_hold(&self, hold: HoldId, body: &HoldConfirmation) -> Result<Hold, Error> {
-        self.write_hold(&writes::CONFIRM_HOLD, hold, body).await
+        self.write_quickly(&writes::CONFIRM_HOLD, hold, body).await
     }
 
     /// Releases a whole hold (a reservation), or only the lines given in `body`, without selling the units.
     pub async fn release(&self, hold: HoldId, body: &ReleaseHold) -> Result<Hold, Error> {
-        self.write_hold(&writes::RELEASE_HOLD, hold, body).await
+        self.write_quickly(&writes::RELEASE_HOLD, hold, body).await
     }
 
     /// Sets a hold to expire `ttl_seconds` from now.

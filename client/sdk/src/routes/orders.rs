@@ -24,7 +24,7 @@ impl Client {
             body.order_id.get_or_insert_with(new_order_id);
             body.hold_id.get_or_insert_with(new_hold_id);
         }
-        self.write(&writes::PLACE_ORDER, (), &body).await
+        self.write_quickly(&writes::PLACE_ORDER, (), &body).await
     }
 
     /// Returns an order.
@@ -48,7 +48,7 @@ impl Client {
     /// Passes on a payment provider's report. If the body names a hold that the order no longer has, the payment sells nothing and is
     /// due for a refund. A `partial` payment sells nothing either, and is due for a refund only if the order ends unpaid.
     pub async fn report_payment(&self, order: OrderId, body: &ReportPayment) -> Result<Order, Error> {
-        self.write(&writes::PAY_ORDER, order, body).await
+        self.write_quickly(&writes::PAY_ORDER, order, body).await
     }
 
     /// Commits a deferred order without a payment, as for cash on delivery. It no longer expires, and can be picked and fulfilled.

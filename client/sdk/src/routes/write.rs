@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use holdfast_api::Hold;
 use holdfast_api::routes::Route;
 use holdfast_api::writes::{Body, PathIds, Write};
 use holdfast_model::Command;
@@ -13,7 +12,7 @@ use serde::de::DeserializeOwned;
 use crate::client::{parse, payload};
 use crate::routes::ids::new_key;
 use crate::transport::attempt::Call;
-use crate::transport::fast_path;
+use crate::transport::fast_path::{self, FromOutcome};
 use crate::{Client, Error};
 
 /// The method and path of a write.
@@ -100,17 +99,17 @@ impl Client {
         self.change(address, idempotency, body).await
     }
 
-    /// Like [`Self::write`], but a command that creates a small hold, or ends a whole one, may take the fast path.
-    pub(crate) async fn write_hold<I: PathIds, B: Body>(
+    /// Like [`Self::write`], but a small command of a checkout may take the fast path.
+    pub(crate) async fn write_quickly<I: PathIds, B: Body, R: Body + FromOutcome>(
         &self,
-        route: &Write<I, B, Hold>,
+        route: &Write<I, B, R>,
         ids: I,
         body: &B,
-    ) -> Result<Hold, Error> {
+    ) -> Result<R, Error> {
         let address = Address::of(route, &ids);
         match (route.command)(body.clone(), ids).ok() {
             Some(command) if fast_path::takes(&command) => {
-                self.change_hold(&address.path, body, command).await
+                self.change_quickly(&address.path, body, command).await
             }
             command => self.change(address, Idempotency::of(command), body).await,
         }

@@ -1,6 +1,5 @@
 //! Sends one request to one node and classifies the response. The retry loop is in `client`.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -10,7 +9,8 @@ use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTE
 use reqwest::{Method, StatusCode};
 use tokio::time::Instant;
 
-use crate::transport::coalescer::{self, RequestCoalescer};
+use crate::transport::coalescer::{Coalescer, shareable_body};
+use crate::transport::coalescing_queue::Turn;
 use crate::transport::exchange::{RawResponse, TransportError, send};
 use crate::transport::nodes::Target;
 use crate::transport::pool::Transport;
@@ -99,7 +99,7 @@ pub enum Attempt {
 /// the key file has a new one, sends it once more.
 pub async fn attempt(
     transport: &Transport,
-    coalescer: Option<&Arc<RequestCoalescer>>,
+    coalescer: Option<&Coalescer>,
     target: &Target,
     call: &Call<'_>,
     timeout: Duration,
@@ -109,8 +109,8 @@ pub async fn attempt(
     let mut has_new_key = Some(transport.watch_key());
     let mut left = timeout;
     let sent = loop {
-        let sent = match send_coalesced(transport, coalescer, target, call, left).await {
-            Some(sent) => sent,
+        let sent = match coalescer.and_then(|it| Some((it, shareable_body(call)?))) {
+            Some(shared) => send_coalesced(transport, shared, target, call, left).await,
             None => send_direct(transport, target, call, left).await,
         };
         let is_refused = sent.as_ref().is_ok_and(|reply| reply.status == StatusCode::UNAUTHORIZED);
@@ -143,30 +143,33 @@ fn control_headers(target: &Target, call: &Call<'_>, timeout: Duration) -> Vec<(
     headers
 }
 
-/// Sends a small JSON write through the coalescer, which combines concurrent writes into one HTTP request. Returns `None` if the
-/// write must be sent directly: it is not eligible, coalescing is off, or the node does not support coalescing.
+/// Sends a write with this JSON `body` in one request with the concurrent ones, or directly if there are none.
 async fn send_coalesced(
     transport: &Transport,
-    coalescer: Option<&Arc<RequestCoalescer>>,
+    (coalescer, body): (&Coalescer, &str),
     target: &Target,
     call: &Call<'_>,
     timeout: Duration,
-) -> Option<Result<RawResponse, TransportError>> {
-    let coalescer = coalescer?;
-    let Payload::Json(body) = &call.payload else { return None };
-    if call.is_read() || body.len() > coalescer::MAX_BODY_BYTES {
-        return None;
-    }
-    let mut headers: Vec<(String, String)> = control_headers(target, call, timeout)
-        .into_iter()
-        .map(|(name, value)| (name.to_owned(), value))
-        .collect();
-    if let Some(span) = transport.traceparent().and_then(|span| span.to_str().ok()) {
-        headers.push((header::TRACEPARENT.to_owned(), span.to_owned()));
-    }
-    let (method, path) = (call.method.to_string(), call.path.to_owned());
-    let call = WireCall { method, path, headers, body: String::from_utf8(body.to_vec()).ok()? };
-    coalescer.send(transport, &target.address, call, timeout).await
+) -> Result<RawResponse, TransportError> {
+    let deadline = Instant::now() + timeout;
+    let embedded = || {
+        let span = transport.traceparent().and_then(|span| span.to_str().ok());
+        let headers = control_headers(target, call, timeout)
+            .into_iter()
+            .chain(span.map(|span| (header::TRACEPARENT, span.to_owned())))
+            .map(|(name, value)| (name.to_owned(), value));
+        let (method, path) = (call.method.to_string(), call.path.to_owned());
+        WireCall { method, path, headers: headers.collect(), body: body.to_owned() }
+    };
+    let _busy = match coalescer.enter(transport, &target.address, embedded, deadline) {
+        Turn::Single(busy) => busy,
+        Turn::Queued(response) => match tokio::time::timeout_at(deadline, response).await {
+            Ok(Ok(response)) => return response,
+            Ok(Err(_)) => None,
+            Err(_) => return Err(TransportError::Unknown("the request timed out".to_owned())),
+        },
+    };
+    send_direct(transport, target, call, deadline.saturating_duration_since(Instant::now())).await
 }
 
 async fn send_direct(

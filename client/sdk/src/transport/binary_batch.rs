@@ -17,6 +17,13 @@ static PATH: LazyLock<String> = LazyLock::new(|| {
 
 static BACKGROUND_PATH: LazyLock<String> = LazyLock::new(|| format!("{}&background=true", *PATH));
 
+static EXPLAINED_PATH: LazyLock<String> = LazyLock::new(|| format!("{}&explain=true", *PATH));
+
+/// The request for a repeatable batch whose response has the causes of refusals.
+pub fn explained_call(commands: &[BatchCommand]) -> Call<'static> {
+    Call { path: &EXPLAINED_PATH, ..batch_call(commands, true) }
+}
+
 /// The request for a repeatable batch that gives way to other writes.
 pub fn background_call(commands: &[BatchCommand]) -> Call<'static> {
     Call { path: &BACKGROUND_PATH, ..batch_call(commands, true) }

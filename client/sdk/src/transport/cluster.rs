@@ -1,6 +1,7 @@
 //! Makes attempts against a cluster, and keeps the knowledge of it current by probing `GET /livez` on the endpoints and members. The
 //! probes discover new members, and notice when a slow request is waiting for a leader that has been replaced.
 
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::transport::attempt::{Attempt, Call, attempt};
-use crate::transport::coalescer::RequestCoalescer;
+use crate::transport::coalescer::Coalescer;
 use crate::transport::exchange::send;
 use crate::transport::nodes::{Nodes, Target};
 use crate::transport::pool::Transport;
@@ -45,17 +46,17 @@ fn patience(nodes: &Nodes) -> Duration {
 pub struct Cluster {
     pub nodes: Arc<Nodes>,
     pub transport: Transport,
-    /// The queue that combines small concurrent writes into one request, or `None` if coalescing is off.
-    pub coalescer: Option<Arc<RequestCoalescer>>,
+    /// The queues that combine small concurrent writes into one request, or `None` if coalescing is off.
+    pub coalescer: Option<Arc<Coalescer>>,
     /// `None` for a client with one endpoint, which has no choice between sites.
     pub surveys: Option<Arc<Surveys>>,
 }
 
 impl Cluster {
-    /// Creates a cluster without coalescing. `seeds` has at least one `host:port`.
+    /// `seeds` has at least one `host:port`.
     pub fn new(seeds: Vec<String>, transport: Transport) -> Self {
         let surveys = seeds.iter().any(|seed| *seed != seeds[0]).then(Arc::default);
-        Self { nodes: Arc::new(Nodes::new(seeds)), transport, coalescer: None, surveys }
+        Self { nodes: Arc::new(Nodes::new(seeds)), transport, coalescer: Some(Arc::default()), surveys }
     }
 
     /// Chooses the node for a request that must end by `deadline`, and spends at most half of that time on finding the live site.
@@ -145,11 +146,17 @@ impl Cluster {
         }
         let result = tokio::select! {
             biased;
-            result = attempt(&self.transport, self.coalescer.as_ref(), target, call, timeout) => result,
+            result = attempt(&self.transport, self.coalescer.as_deref(), target, call, timeout) => result,
             () = self.superseded(node), if call.is_repeatable => {
                 Attempt::Unknown(format!("{node}: no response, and another node is now the leader"))
             }
         };
+        if let (Attempt::Done { answer, .. } | Attempt::Refused { answer, .. }, Some(coalescer)) =
+            (&result, &self.coalescer)
+            && answer.rate_limit.is_some()
+        {
+            coalescer.is_rate_limited.store(true, Ordering::Relaxed);
+        }
         match &result {
             Attempt::Done { answer, leader } => {
                 self.nodes.served(node, leader.as_deref());

@@ -1,82 +1,159 @@
-//! The queue behind `coalescer` and `fast_path`. It has one lane per node and credential. While a lane's request is in flight,
-//! new items wait, and they are sent together when its response arrives.
+//! Decides which calls share a request, for `coalescer` and `fast_path`. There is one *lane* per node and credential.
+//!
+//! A call that finds its lane idle is sent by its own caller, as a plain request. Calls that arrive meanwhile are queued, and a task
+//! sends them in batches. A batch waits for the response to the previous one, but only briefly, so a slow request holds up no other.
 
-use std::collections::HashMap;
-use std::mem;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_api::MAX_CALLS;
-use holdfast_model::codec::CodecError;
 use parking_lot::Mutex;
 use reqwest::header::HeaderValue;
 use tokio::sync::oneshot;
 
+/// How long queued calls wait for the batch in flight. It is about a commit on a local network.
+const MAX_WAIT: Duration = Duration::from_millis(2);
+
 /// The key of one queue: a node's address and a credential. Items with different credentials cannot share a request.
 pub type Lane = (String, Option<HeaderValue>);
 
-/// Queues items of type `T` to be sent in batches, with one queue per node and credential. Each item receives a response of type
-/// `A`.
+/// Batches items of type `T`, each of which gets a response of type `A`.
 #[derive(Debug)]
-pub struct CoalescingQueue<T, A>(Mutex<HashMap<Lane, Vec<QueuedRequest<T, A>>>>);
+pub struct CoalescingQueue<T, A>(Mutex<Lanes<T, A>>);
 
 #[derive(Debug)]
-struct QueuedRequest<T, A> {
-    what: T,
-    answer: oneshot::Sender<A>,
+struct Lanes<T, A> {
+    /// The lanes that have a plain request in flight.
+    single: HashSet<Lane>,
+    /// The lanes that a task is draining, with their items.
+    queued: HashMap<Lane, Vec<(T, oneshot::Sender<A>)>>,
+    /// The addresses of servers that take no batches, such as the order service.
+    unsupported: HashSet<String>,
+}
+
+/// How a call is sent.
+pub enum Turn<'a, T, A> {
+    /// The caller sends a plain request, and keeps the guard until that ends.
+    Single(Option<SingleGuard<'a, T, A>>),
+    /// The call is in a batch. If the channel closes, it was not applied, and the caller sends a plain request.
+    Queued(oneshot::Receiver<A>),
+}
+
+/// Keeps a lane busy.
+pub struct SingleGuard<'a, T, A>(&'a CoalescingQueue<T, A>, Lane);
+
+impl<T, A> Drop for SingleGuard<'_, T, A> {
+    fn drop(&mut self) {
+        self.0.0.lock().single.remove(&self.1);
+    }
 }
 
 impl<T, A> Default for CoalescingQueue<T, A> {
     fn default() -> Self {
-        Self(Mutex::default())
+        let (single, queued, unsupported) = Default::default();
+        Self(Mutex::new(Lanes { single, queued, unsupported }))
     }
 }
 
-impl<T, A> CoalescingQueue<T, A> {
-    /// Adds an item to the queue for `lane` (one node and credential) and returns the receiver for its response. The returned
-    /// flag is true if no task is draining that queue, in which case the caller must start one.
-    pub fn queue(&self, lane: &Lane, what: T) -> (oneshot::Receiver<A>, bool) {
-        let (answer, answered) = oneshot::channel();
+impl<T: Send + 'static, A: Send + 'static> CoalescingQueue<T, A> {
+    /// Lets a call go at once, or queues its `item`. `sender` is called if the lane has no task yet. It returns the function that sends
+    /// a batch, which returns a response for each item, or none if the batch was not applied.
+    pub fn enter<S, F>(
+        self: &Arc<Self>,
+        lane: Lane,
+        item: impl FnOnce() -> T,
+        sender: impl FnOnce(&Lane) -> S,
+    ) -> Turn<'_, T, A>
+    where
+        S: Fn(Vec<T>) -> F + Send + 'static,
+        F: Future<Output = Vec<A>> + Send + 'static,
+    {
         let mut lanes = self.0.lock();
-        let is_first = !lanes.contains_key(lane);
-        lanes.entry(lane.clone()).or_default().push(QueuedRequest { what, answer });
-        (answered, is_first)
+        if lanes.unsupported.contains(&lane.0) {
+            return Turn::Single(None);
+        }
+        let (respond, response) = oneshot::channel();
+        if let Some(queued) = lanes.queued.get_mut(&lane) {
+            queued.push((item(), respond));
+        } else if lanes.single.insert(lane.clone()) {
+            return Turn::Single(Some(SingleGuard(self, lane)));
+        } else {
+            lanes.queued.insert(lane.clone(), vec![(item(), respond)]);
+            drop(lanes);
+            let send = sender(&lane);
+            tokio::spawn(Drainer { queue: self.clone(), lane: Some(lane) }.run(send));
+        }
+        Turn::Queued(response)
     }
 
-    /// Takes the next batch of items queued for `lane`, with their response senders, skipping callers that have given up. If the
-    /// queue is empty, removes it and returns `None`. Yields to the scheduler first, so that callers that just got a response can
-    /// add their next item to this batch.
-    pub async fn next(&self, lane: &Lane) -> Option<(Vec<T>, Vec<oneshot::Sender<A>>)> {
-        tokio::task::yield_now().await;
-        let mut lanes = self.0.lock();
-        let waiting = lanes.get_mut(lane)?;
-        waiting.retain(|one| !one.answer.is_closed());
-        let rest = waiting.split_off(waiting.len().min(MAX_CALLS));
-        let next = mem::replace(waiting, rest);
-        if next.is_empty() {
-            lanes.remove(lane);
+    /// Sends only plain requests to `address` from now on.
+    pub fn mark_unsupported(&self, address: &str) {
+        self.0.lock().unsupported.insert(address.to_owned());
+    }
+}
+
+/// The task that sends a lane's batches. It frees the lane when the queue is empty, or when its runtime shuts down.
+struct Drainer<T, A> {
+    queue: Arc<CoalescingQueue<T, A>>,
+    lane: Option<Lane>,
+}
+
+impl<T: Send + 'static, A: Send + 'static> Drainer<T, A> {
+    async fn run<F: Future<Output = Vec<A>> + Send + 'static>(mut self, send: impl Fn(Vec<T>) -> F) {
+        loop {
+            // Callers that have just got a response add their next call to this batch.
+            tokio::task::yield_now().await;
+            let Some((items, callers)) = self.next_batch() else { return };
+            let request = tokio::spawn(respond(send(items), callers));
+            let _ = tokio::time::timeout(MAX_WAIT, request).await;
+        }
+    }
+
+    /// Takes the items whose callers still wait.
+    fn next_batch(&mut self) -> Option<(Vec<T>, Vec<oneshot::Sender<A>>)> {
+        let mut lanes = self.queue.0.lock();
+        let queued = lanes.queued.get_mut(self.lane.as_ref()?)?;
+        queued.retain(|(_, caller)| !caller.is_closed());
+        if queued.is_empty() {
+            lanes.queued.remove(&self.lane.take()?);
             return None;
         }
-        Some(next.into_iter().map(|one| (one.what, one.answer)).unzip())
+        Some(queued.drain(..queued.len().min(MAX_CALLS)).unzip())
     }
 }
 
-/// Unpacks the result of decoding a coalesced response. Returns the individual responses (none if decoding failed), and the error
-/// message to give any caller whose response is missing.
-pub fn decoded_responses<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
-    match read {
-        Ok(answers) => (answers, "the coalesced response has no entry for this request".to_owned()),
-        Err(error) => (Vec::new(), format!("cannot decode the coalesced response: {error}")),
+impl<T, A> Drop for Drainer<T, A> {
+    fn drop(&mut self) {
+        if let Some(lane) = &self.lane {
+            self.queue.0.lock().queued.remove(lane);
+        }
     }
 }
 
-/// Sends each caller its response, or `missing()` once the responses run out.
-pub fn distribute<A>(
-    callers: Vec<oneshot::Sender<A>>,
-    answers: impl IntoIterator<Item = A>,
-    missing: impl Fn() -> A,
-) {
-    let mut answers = answers.into_iter();
-    for caller in callers {
+/// Passes the responses to a batch to its callers.
+async fn respond<A>(request: impl Future<Output = Vec<A>>, mut callers: Vec<oneshot::Sender<A>>) {
+    let abandoned = async {
+        for caller in &mut callers {
+            caller.closed().await;
+        }
+    };
+    let responses = tokio::select! {
+        responses = request => responses,
+        // Closing the connection keeps the node from applying writes that their callers have cancelled, or retried elsewhere.
+        () = abandoned => return,
+    };
+    for (caller, response) in callers.into_iter().zip(responses) {
         // The send fails only if the caller has given up.
-        drop(caller.send(answers.next().unwrap_or_else(&missing)));
+        drop(caller.send(response));
+    }
+}
+
+/// Returns the `decoded` responses to a batch of `count` calls, or the error for all of them.
+pub fn one_each<T>(decoded: Result<Vec<T>, impl std::fmt::Display>, count: usize) -> Result<Vec<T>, String> {
+    match decoded {
+        Ok(responses) if responses.len() == count => Ok(responses),
+        Ok(responses) => Err(format!("{} responses to {count} coalesced requests", responses.len())),
+        Err(error) => Err(format!("cannot decode the coalesced response: {error}")),
     }
 }

@@ -1,4 +1,4 @@
-//! The fast path for creating, confirming and releasing whole holds, used by a client made by `with_coalescing`. Concurrent
+//! The fast path for the calls of a checkout: creating, confirming and releasing whole holds, and placing and paying orders. Concurrent
 //! commands are sent as one binary `/batch` request, which avoids JSON entirely. The fast path is tried once. Without a final
 //! result, the client falls back to the ordinary route, with its usual retries and backoff.
 //!
@@ -7,121 +7,135 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_api::{BatchCommand, Hold, Problem};
-use holdfast_model::{Command, Outcome, Refusal, Reply};
+use holdfast_api::{BatchCommand, Hold, Order, Problem, decode_explained};
+use holdfast_model::{Command, OrderAction, Outcome};
 use tokio::time::Instant;
 
-use crate::Error;
 use crate::transport::attempt::Attempt;
-use crate::transport::binary_batch::{batch_call, decode_replies};
+use crate::transport::binary_batch::explained_call;
 use crate::transport::cluster::Cluster;
-use crate::transport::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
+use crate::transport::coalescing_queue::{CoalescingQueue, Lane, Turn, one_each};
 use crate::transport::nodes::Target;
 
-/// The maximum number of lines in a hold that is sent on the fast path (coalesced binary batches). A larger hold would delay the
-/// batch, so it is sent as an ordinary JSON request.
+/// The most lines of a command on the fast path. A larger one would delay its batch.
 const MAX_LINES: usize = 100;
 
-/// Whether `command` may be sent on the fast path.
-pub const fn takes(command: &Command) -> bool {
-    match command.plain() {
-        Command::Reserve { lines, .. } => lines.len() <= MAX_LINES,
-        Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
-        _ => false,
-    }
-}
+/// A command, which has its ids, with its deadline.
+type Queued = (Command, Instant);
 
-/// Queues commands, each with its deadline, while the previous batch is in flight.
-#[derive(Debug, Default)]
-pub struct FastPath(CoalescingQueue<(Command, Instant), FastPathResult>);
+pub type CommandQueue = CoalescingQueue<Queued, FastPathResult>;
+
+/// Whether `command` may be sent on the fast path.
+pub fn takes(command: &Command) -> bool {
+    let is_of_checkout = match command.plain() {
+        Command::Reserve { .. } | Command::ReserveSourced { .. } => true,
+        Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
+        Command::Order { action, .. } => matches!(
+            action,
+            OrderAction::Place { .. }
+                | OrderAction::Checkout(_)
+                | OrderAction::Pay { .. }
+                | OrderAction::PayForHold { .. }
+        ),
+        _ => false,
+    };
+    let properties = command.properties();
+    let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
+    is_of_checkout && properties.idempotent && lines <= MAX_LINES
+}
 
 /// The result of sending one command on the fast path.
 #[derive(Debug, Clone)]
-#[allow(clippy::large_enum_variant, reason = "nearly every result is a reply, which a box would allocate")]
+#[allow(clippy::large_enum_variant, reason = "nearly every result is an outcome, which a box would allocate")]
 pub enum FastPathResult {
-    /// The cluster applied or refused the command.
-    Done(Reply),
-    /// The command was not applied.
-    NotDone,
+    Applied(Outcome),
+    /// The problem is the one that the command's own route gives.
+    Refused(Box<Problem>),
     /// The command was not applied, and the node asked the client to back off for this long.
     Overloaded(Duration),
     /// The command was sent and may or may not have been applied.
     Unknown(String),
 }
 
-impl FastPath {
-    /// Queues a command and waits for its result. The command must already have its hold ID.
-    pub async fn send(
-        self: &Arc<Self>,
-        cluster: &Cluster,
-        target: Target,
-        command: Command,
-        timeout: Duration,
-    ) -> FastPathResult {
-        let lane = (target.address, cluster.transport.credential());
-        let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
-        if is_first {
-            let path = self.clone();
-            let cluster =
-                Cluster { transport: cluster.transport.for_queue(lane.1.clone()), ..cluster.clone() };
-            tokio::spawn(async move { path.drain(&cluster, &lane, target.forwards).await });
-        }
-        match tokio::time::timeout(timeout, answered).await {
-            Ok(tried) => tried.unwrap_or(FastPathResult::NotDone),
-            Err(_) => FastPathResult::Unknown("the request timed out".to_owned()),
-        }
-    }
+/// A response that the fast path can give.
+pub trait FromOutcome: Sized {
+    fn from_outcome(outcome: &Outcome) -> Option<Self>;
+}
 
-    /// Sends the commands queued for `lane` (one node and credential) in batches, until that queue is empty.
-    async fn drain(&self, cluster: &Cluster, lane: &Lane, forwards: bool) {
-        let target = Target { address: lane.0.clone(), forwards };
-        while let Some((commands, callers)) = self.0.next(lane).await {
-            // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
-            let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
-            let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
-            if timeout.is_zero() || cluster.nodes.is_unreachable(&lane.0) {
-                distribute(callers, [], || FastPathResult::NotDone);
-                continue;
-            }
-            let request = |(command, _)| BatchCommand { command, idempotency_key: None };
-            let commands: Vec<_> = commands.into_iter().map(request).collect();
-            match cluster.attempt(&target, &batch_call(&commands, true), timeout).await {
-                Attempt::Done { answer, .. } => {
-                    let (replies, missing) = decoded_responses(decode_replies(&answer.body));
-                    distribute(callers, replies.into_iter().map(FastPathResult::Done), || {
-                        FastPathResult::Unknown(missing.clone())
-                    });
-                }
-                Attempt::Unknown(detail) | Attempt::InvalidResponse(detail) => {
-                    cluster.nodes.failed(&lane.0);
-                    distribute(callers, [], || FastPathResult::Unknown(detail.clone()));
-                }
-                Attempt::NotAccepted { wait: Some(wait), .. } => {
-                    distribute(callers, [], || FastPathResult::Overloaded(wait));
-                }
-                // One command may have caused the refusal of the whole batch, so each caller retries on the ordinary route.
-                Attempt::Redirect(_)
-                | Attempt::TlsMismatch(_)
-                | Attempt::NotAccepted { .. }
-                | Attempt::Refused { .. } => {
-                    distribute(callers, [], || FastPathResult::NotDone);
-                }
-            }
-        }
+impl FromOutcome for Hold {
+    fn from_outcome(outcome: &Outcome) -> Option<Self> {
+        if let Outcome::Hold(hold) = outcome { Some(hold.into()) } else { None }
     }
 }
 
-/// Converts the reply to a batched hold command into the result that the equivalent JSON request would give. Returns `None` if
-/// the caller must send that JSON request, because the refusal is retryable or only the node can fill in its details.
-pub fn hold_result(reply: Reply) -> Option<Result<Hold, Error>> {
-    match reply.result {
-        Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),
-        Ok(other) => Some(Err(Error::Protocol(format!("expected a hold in the reply, got {other:?}")))),
-        // The hold's `state` is not part of these refusals. They changed nothing, so repeating the command is safe.
-        Err(Refusal::HoldReleased { .. } | Refusal::HoldExpired { .. }) => None,
-        Err(refusal) => {
-            let problem = Problem::from(&refusal);
-            (!problem.code.retryable()).then(|| Err(Error::Refused(Box::new(problem))))
+impl FromOutcome for Order {
+    fn from_outcome(outcome: &Outcome) -> Option<Self> {
+        if let Outcome::Order(order) = outcome { Some(order.into()) } else { None }
+    }
+}
+
+/// Lets a command for `target` go at once, on its own route, or queues it.
+pub fn enter<'a>(
+    queue: &'a Arc<CommandQueue>,
+    cluster: &Cluster,
+    target: &Target,
+    command: Queued,
+) -> Turn<'a, Queued, FastPathResult> {
+    let forwards = target.forwards;
+    let sender = |(address, credential): &Lane| {
+        let cluster =
+            Cluster { transport: cluster.transport.for_queue(credential.clone()), ..cluster.clone() };
+        let (queue, address) = (queue.clone(), address.clone());
+        move |commands| {
+            send_batch(
+                queue.clone(),
+                cluster.clone(),
+                Target { address: address.clone(), forwards },
+                commands,
+            )
         }
+    };
+    queue.enter((target.address.clone(), cluster.transport.credential()), || command, sender)
+}
+
+async fn send_batch(
+    queue: Arc<CommandQueue>,
+    cluster: Cluster,
+    target: Target,
+    commands: Vec<Queued>,
+) -> Vec<FastPathResult> {
+    // The batch gets the earliest deadline, so that no command is applied after its caller has retried. Clones of a client share their
+    // timeouts, so the deadlines differ only by the time in the queue.
+    let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
+    let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
+    if timeout.is_zero() || cluster.nodes.is_unreachable(&target.address) {
+        return Vec::new();
+    }
+    let commands = Vec::from_iter(
+        commands.into_iter().map(|(command, _)| BatchCommand { command, idempotency_key: None }),
+    );
+    let for_all = |result| vec![result; commands.len()];
+    match cluster.attempt(&target, &explained_call(&commands), timeout).await {
+        Attempt::Done { answer, .. } => match one_each(decode_explained(&answer.body), commands.len()) {
+            Ok(results) => Vec::from_iter(
+                results
+                    .into_iter()
+                    .map(|it| it.map_or_else(FastPathResult::Refused, FastPathResult::Applied)),
+            ),
+            Err(detail) => for_all(FastPathResult::Unknown(detail)),
+        },
+        Attempt::Unknown(detail) => {
+            cluster.nodes.failed(&target.address);
+            for_all(FastPathResult::Unknown(detail))
+        }
+        Attempt::NotAccepted { wait: Some(wait), .. } => for_all(FastPathResult::Overloaded(wait)),
+        // One command may have caused a node's refusal of the whole batch, so each caller retries on the ordinary route.
+        Attempt::Refused { answer, .. } if answer.applied_seq.is_some() => Vec::new(),
+        // A service or a proxy lacks the route.
+        Attempt::Refused { .. } | Attempt::InvalidResponse(_) => {
+            queue.mark_unsupported(&target.address);
+            Vec::new()
+        }
+        Attempt::Redirect(_) | Attempt::TlsMismatch(_) | Attempt::NotAccepted { .. } => Vec::new(),
     }
 }

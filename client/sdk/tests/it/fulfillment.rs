@@ -31,7 +31,7 @@ fn replies<const N: usize>(results: [Result<Outcome, Refusal>; N]) -> Act {
 #[tokio::test]
 async fn availability_is_retried_as_a_read() {
     let node = Node::start([Act::Cut, Act::json(&json!({"seq": 7, "items": [], "unknown": []}))]).await;
-    let client = client(&[&node.address]).with_coalescing().with_key("mine").unwrap();
+    let client = client(&[&node.address]).with_key("mine").unwrap();
     assert_eq!(client.availability(&query()).await.unwrap().seq, 7);
     assert_eq!(node.seen().len(), 2);
     for request in node.seen() {

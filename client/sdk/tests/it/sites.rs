@@ -35,7 +35,7 @@ async fn concurrent_first_writes_share_one_survey_and_go_to_the_successor() {
     of_release_0_4.as_object_mut().unwrap().remove("learners");
     for topology in [old_site(1), of_release_0_4] {
         let (old, new) = (node(topology, NOW).await, node(successor(), SOON).await);
-        let client = client(&[&old.address, &new.address]);
+        let client = client(&[&old.address, &new.address]).without_coalescing();
         client.set_probe_interval(NEVER);
         try_join_all((0..15).map(|_| client.hold_sourced(hold()))).await.unwrap();
         assert_eq!((old.seen().len(), new.seen().len(), new.probe_count()), (0, 15, 1));
@@ -51,8 +51,10 @@ async fn the_fast_path_goes_to_the_successor() {
     let old = node(old_site(1), NOW).await;
     let new = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
     new.report(successor(), SOON);
-    client(&[&old.address, &new.address]).with_coalescing().hold_sourced(hold()).await.unwrap_err();
-    assert!(old.seen().is_empty() && new.seen()[0].path.starts_with("/batch"));
+    let client = client(&[&old.address, &new.address]);
+    let (first, second) = tokio::join!(client.hold_sourced(hold()), client.hold_sourced(hold()));
+    assert!(first.is_err() && second.is_err());
+    assert!(old.seen().is_empty() && new.seen().iter().any(|request| request.path.starts_with("/batch")));
 }
 
 #[tokio::test]
@@ -71,7 +73,7 @@ async fn without_a_standby_the_survey_does_not_wait_for_a_hung_node() {
 async fn the_wait_leaves_time_for_the_write_and_a_late_response_counts() {
     let (old, new) = (node(old_site(1), NOW).await, node(successor(), Duration::from_millis(1500)).await);
     let options = Options { call_timeout: Duration::from_secs(1), ..Options::default() };
-    let client = Client::new([&old.address, &new.address], options).unwrap();
+    let client = Client::new([&old.address, &new.address], options).unwrap().without_coalescing();
     client.hold_sourced(hold()).await.unwrap();
     let heard = async {
         while client.replaced_epochs().await.is_empty() {

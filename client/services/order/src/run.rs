@@ -122,8 +122,7 @@ fn build(config: &Config) -> Result<(App, Option<Refunds>), String> {
         api_key: config.api_key.clone(),
         ..defaults
     };
-    let client =
-        Client::new(&config.endpoints, options).map_err(|error| error.to_string())?.with_coalescing();
+    let client = Client::new(&config.endpoints, options).map_err(|error| error.to_string())?;
     // Members may be replaced before the first order arrives.
     client.track_membership();
     let app = App::new(Shared {

@@ -215,8 +215,8 @@ pub enum Command {
     /// Take back an import or a posted stocktake, keeping later sales
     ///
     /// Withdraws the run's counts, and takes back the stock that it added. Rows that have been counted since are skipped and listed.
-    /// Rows that the run created are removed, unless they have been used since. Policies, retired flags, the catalog and
-    /// stop-sales stay as they are. An interrupted undo can be resumed by running it again. Exits with 1 if the cluster refuses a row.
+    /// Rows that the run created are removed, unless they have been used since. Policies, catalog entries, costs and
+    /// stop-sales get their earlier values, unless they have changed since. An interrupted undo can be resumed by running it again. Exits with 1 if the cluster refuses a row.
     ///
     /// Example: holdfast undo RUN --dry-run
     Undo(undo::Undo),

@@ -4,11 +4,13 @@
 //! members of its own route: `{"op": "adjust", "storeId": "S1", "itemId": "A", "delta": -1, "reason": "broken"}`.
 
 mod calls;
+mod explained;
 pub(crate) mod operations;
 mod requests;
 mod responses;
 pub(crate) mod routes;
 
 pub use calls::*;
+pub use explained::*;
 pub use requests::*;
 pub use responses::*;

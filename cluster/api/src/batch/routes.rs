@@ -42,6 +42,10 @@ pub(crate) mod openapi {
                         "The newest version of the binary replies that the client can decode. A binary batch must state 10 or more.",
                     )
                     .query::<bool>(
+                        "explain",
+                        "Whether binary replies come with the problems of the refusals that have a cause. A JSON batch ignores it.",
+                    )
+                    .query::<bool>(
                         "background",
                         "Whether the batch can wait, as a store's backlog can. The leader runs one such batch at a time.",
                     )

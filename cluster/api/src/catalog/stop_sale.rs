@@ -10,7 +10,7 @@ use crate::wire::time::rfc3339;
 open_requests! {
     /// Stops the sale of an item and its kits in every store.
     NewStopSale {
-        /// What staff are told, such as the number of a recall.
+        /// The reason that staff see, such as the number of a recall.
         reason: Reason,
         ;
         /// The import that this request belongs to. Its undo resumes the sale.
@@ -23,7 +23,7 @@ open_requests! {
 open_responses! {
     /// Why and since when an item must not be sold.
     StopSale {
-        /// What staff are told.
+        /// The reason that staff see.
         reason: String,
         /// When the sale was stopped, in RFC 3339.
         since: String,

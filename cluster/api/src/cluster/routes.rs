@@ -218,7 +218,11 @@ pub(crate) mod openapi {
                     .operation(route, "nodes", "Get the status that each member reports")
                     .answers::<Nodes>(200, "The members."),
                 OverviewRoute::Refusals => document
-                    .operation(route, "refusals", "Count the requests rejected since this node started")
+                    .operation(
+                        route,
+                        "refusals",
+                        "Count the requests that the leader has refused since it started",
+                    )
                     .pages()
                     .answers::<Refusals>(
                         200,

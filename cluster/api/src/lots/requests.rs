@@ -78,7 +78,7 @@ open_requests! {
 
     /// Recalls one lot in every store.
     NewLotStopSale {
-        /// What staff are told, such as the number of a recall.
+        /// The reason that staff see, such as the number of a recall.
         reason: Reason,
         ;
     }

@@ -138,7 +138,7 @@ open_responses! {
         item_id: ItemId,
         /// The lot's code.
         lot: LotCode,
-        /// What staff are told.
+        /// The reason that staff see.
         reason: String,
         /// When the sale was stopped, in RFC 3339.
         since: String,
@@ -152,7 +152,7 @@ open_responses! {
         lots: Vec<StoppedLot>,
     }
 
-    /// What a GS1 label says about its lot.
+    /// The lot and the expiry date from a GS1 label.
     LabelLot {
         /// The lot's code.
         lot?: Option<LotCode>,

@@ -6,7 +6,7 @@ use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
     BatchBody, BatchCommand, BatchOutcome, BatchRequest, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM,
-    Problem, WireBatch, aborted_batch, check_post_url_in,
+    Problem, WireBatch, aborted_batch, check_post_url_in, encode_explained,
 };
 use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
@@ -55,16 +55,19 @@ pub fn routes() -> Routes<App> {
 enum Encoding {
     Json,
     Binary,
+    /// Binary, with the causes of refusals.
+    Explained,
 }
 
 impl Encoding {
     /// Refuses a binary batch, before it takes effect, if its client would misread the replies.
     fn of(parts: &Parts, params: &Params) -> Result<Self, Problem> {
         let (details, version) = (params.boolean("details")?, params.number("modelVersion")?);
+        let is_explained = params.boolean("explain")?;
         if !is_octets(&parts.headers) {
             Ok(Self::Json)
         } else if details && version >= Some(VERSION_10.into()) {
-            Ok(Self::Binary)
+            Ok(if is_explained { Self::Explained } else { Self::Binary })
         } else {
             Err(malformed(format!(
                 "a binary batch needs details=true and a modelVersion of at least {VERSION_10}: upgrade this client to release 0.6 \
@@ -77,13 +80,13 @@ impl Encoding {
 async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
-    let params = parse_query(&buffered.parts.uri, &["details", "modelVersion", "background"])?;
+    let params = parse_query(&buffered.parts.uri, &["details", "modelVersion", "explain", "background"])?;
     let encoding = Encoding::of(&buffered.parts, &params)?;
     let is_background = params.boolean("background")? && app.replica().leads();
     let mut turn = if is_background { Some(BackgroundTurn::take(&app).await?) } else { None };
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
-        Encoding::Binary => without_marker(decode_compact(&buffered.body)?)?,
+        Encoding::Binary | Encoding::Explained => without_marker(decode_compact(&buffered.body)?)?,
     };
     if let Some(turn) = &mut turn {
         turn.commands = commands.len();
@@ -230,8 +233,16 @@ fn too_many_commands() -> Problem {
 
 /// Builds the response. The replies to an atomic batch start with that to its marker, which `created` does not cover.
 fn answer(encoding: Encoding, is_atomic: bool, created: &[bool], submitted: &Submitted) -> Response {
-    if matches!(encoding, Encoding::Binary) {
-        return with_body(200, OCTET_STREAM, encode_replies(&submitted.replies));
+    match encoding {
+        Encoding::Binary => return with_body(200, OCTET_STREAM, encode_replies(&submitted.replies)),
+        Encoding::Explained => {
+            return with_body(
+                200,
+                OCTET_STREAM,
+                encode_explained(&submitted.replies, &submitted.explanations),
+            );
+        }
+        Encoding::Json => {}
     }
     let (marker, replies) = submitted.replies.split_at(usize::from(is_atomic));
     let explain = |place: usize, refusal: &Refusal| {

@@ -76,7 +76,7 @@ pub enum LotCommand {
     StopSale {
         #[command(flatten)]
         trace: TraceArgs,
-        /// What staff are told, such as the number of a recall
+        /// The reason that staff see, such as the number of a recall
         #[arg(long)]
         reason: Reason,
     },

@@ -101,7 +101,8 @@ enum Driver {
 impl Driver {
     fn start(sdk: &Sdk, holdfast: &Holdfast) -> Result<Self> {
         let Some(script) = sdk.script else {
-            let (single, coalescing) = (holdfast.load_client()?, holdfast.load_client()?.with_coalescing());
+            let (single, coalescing) =
+                (holdfast.load_client()?.without_coalescing(), holdfast.load_client()?);
             return Ok(Self::Rust { single, coalescing });
         };
         let mut command = Command::new(script);

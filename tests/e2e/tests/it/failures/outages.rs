@@ -84,22 +84,21 @@ async fn requests_fail_over_from_a_paused_leader_as_soon_as_a_new_one_is_elected
     create_row(&cluster, 0).await;
     let options =
         Options { call_timeout: 2 * WAIT_LIMIT, attempt_timeout: 2 * WAIT_LIMIT, ..Options::default() };
-    let client = || Client::new(cluster.endpoints(), options.clone()).unwrap();
-    let (plain, fast_path, coalesced) = (client(), client().with_coalescing(), client().with_coalescing());
+    let client = Client::new(cluster.endpoints(), options).unwrap();
     let (store, item) = ("S1".parse().unwrap(), "A".parse().unwrap());
-    for client in [&plain, &fast_path, &coalesced] {
-        client.row(&store, &item).await.unwrap();
-    }
+    client.row(&store, &item).await.unwrap();
+    let keyed = client.with_key("coalesced").unwrap();
     let leader = cluster.leader().await;
     cluster.nodes[leader].signal("STOP").await;
 
     let hold = || serde_json::from_value::<NewSourcedHold>(one_unit()).unwrap();
     let follower = cluster.http((leader + 1) % 3);
+    // The first is a plain request, the second is in a binary batch, and the third in a coalesced request.
     let writes = async {
         tokio::join!(
-            plain.hold_sourced(hold()),
-            fast_path.hold_sourced(hold()),
-            coalesced.check_out(serde_json::from_value(one_unit()).unwrap()),
+            client.hold_sourced(hold()),
+            client.hold_sourced(hold()),
+            keyed.check_out(serde_json::from_value(one_unit()).unwrap()),
             follower.post_with_key("/holds", "forwarded", one_unit()),
         )
     };
@@ -109,7 +108,7 @@ async fn requests_fail_over_from_a_paused_leader_as_soon_as_a_new_one_is_elected
     forwarded.expect(201);
     cluster.nodes[leader].signal("CONT").await;
     cluster.equal_digests().await;
-    assert_eq!(plain.row(&store, &item).await.unwrap().reserved, 4, "each write has one effect");
+    assert_eq!(client.row(&store, &item).await.unwrap().reserved, 4, "each write has one effect");
 }
 
 #[tokio::test]

@@ -210,7 +210,7 @@ struct ScannedItem {
     entry: CatalogItem,
     /// Null for the label of a weighed item that states no weight.
     code_qty: Option<Quantity>,
-    /// What a GS1 label says about its lot.
+    /// The lot and the expiry date from a GS1 label.
     #[serde(skip_serializing_if = "Option::is_none")]
     label: Option<LabelLot>,
 }

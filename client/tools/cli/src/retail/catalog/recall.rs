@@ -15,7 +15,7 @@ use crate::retail::args::occurred::rfc3339_time;
 /// Arguments of `holdfast catalog stop-sale`.
 #[derive(Debug, Args)]
 pub struct StopArgs {
-    /// What staff are told, such as the number of a recall
+    /// The reason that staff see, such as the number of a recall
     #[arg(long)]
     reason: Reason,
     #[command(flatten)]

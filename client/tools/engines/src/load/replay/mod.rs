@@ -86,8 +86,7 @@ impl ReplayOptions {
 
         let count = found.baskets.len() as u64;
         // All buyers share one client, so their concurrent requests can be coalesced into batches.
-        let mut market =
-            Workload::new(client.with_coalescing(), found.baskets, out.progress(count, "baskets"));
+        let mut market = Workload::new(client.clone(), found.baskets, out.progress(count, "baskets"));
         market.release_percent = self.release_percent;
         market.seed = self.seed;
         market.at_half = self.at_half;

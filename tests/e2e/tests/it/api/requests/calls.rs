@@ -2,15 +2,17 @@
 //! alone.
 
 use std::collections::BTreeSet;
+use std::fmt::Debug;
 
 use futures_util::future::join_all;
 use holdfast_api::{
-    CALLS_PATH, HoldConfirmation, NewSourcedHold, OCTET_STREAM, ReleaseHold, WireAnswer, WireCall, WireCalls,
+    CALLS_PATH, HoldConfirmation, OCTET_STREAM, Problem, ReleaseHold, WireAnswer, WireCall, WireCalls,
 };
+use holdfast_kit::scenario::requests::put;
 use holdfast_kit::{Cluster, OrderService};
-use holdfast_model::{HoldId, codec};
-use holdfast_sdk::{Client, Options};
-use serde_json::{Value, json};
+use holdfast_model::{HoldId, OrderId, codec};
+use holdfast_sdk::{Client, Error, Options};
+use serde_json::{Value, from_value, json};
 use uuid::Uuid;
 
 const ROW: &str = "/inventory/S1/items/A";
@@ -87,41 +89,69 @@ async fn an_invalid_call_does_not_fail_the_other_calls_in_its_request() {
     assert_eq!(node.get(ROW).await.expect(200).body["reserved"], 1);
 }
 
-/// A client that coalesces requests uses the binary encoding to create a hold, and to confirm or release all of it. The results must
-/// equal those of the JSON routes.
+/// Sends three copies of a call at once, so that two share a binary batch, and then one more. All must have the same result.
+async fn in_a_batch_and_alone<T: Debug + PartialEq>(
+    call: impl AsyncFn() -> Result<T, Error>,
+) -> Result<T, Problem> {
+    let result = |it: Result<T, Error>| it.map_err(|error| error.problem().expect("a refusal").clone());
+    let concurrent = join_all([call(), call(), call()]).await;
+    let alone = result(call().await);
+    concurrent.into_iter().for_each(|it| assert_eq!(result(it), alone));
+    alone
+}
+
 #[tokio::test]
-async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
+async fn coalesced_calls_get_the_results_and_causes_of_plain_requests() {
     let mut cluster = Cluster::start(3).await;
     let node = cluster.leader_http().await;
-    node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 60})).await.expect(201);
-    let plain = Client::new(cluster.nodes.iter().map(|node| &node.http_address), Options::default()).unwrap();
-    let coalescing = plain.with_coalescing();
-    let hold = |qty: u64| {
-        let id = HoldId::from_uuid(Uuid::now_v7());
-        let body = json!({"holdId": id, "owner": "cart", "expires": false, "lines": [{"storeId": "S1", "itemId": "A", "qty": qty}]});
-        (id, serde_json::from_value::<NewSourcedHold>(body).unwrap())
-    };
-    let (whole, released) = (HoldConfirmation::new(), ReleaseHold { lines: None, reason: None });
-    join_all((0..50).map(async |number| {
-        let (id, body) = hold(1);
-        // A retry through the plain client returns the same hold as the coalesced request.
-        let held = coalescing.hold_sourced(body.clone()).await.unwrap();
-        assert_eq!(held, plain.hold_sourced(body).await.unwrap());
-        let ended = match number % 2 {
-            0 => (coalescing.confirm_hold(id, &whole).await, plain.confirm_hold(id, &whole).await),
-            _ => (coalescing.release(id, &released).await, plain.release(id, &released).await),
-        };
-        assert_eq!(ended.0.unwrap(), ended.1.unwrap());
-    }))
-    .await;
-    let (id, too_much) = hold(36);
-    for (one, other) in [
-        (coalescing.hold_sourced(too_much.clone()).await, plain.hold_sourced(too_much).await),
-        (coalescing.confirm_hold(id, &whole).await, plain.confirm_hold(id, &whole).await),
-    ] {
-        assert_eq!(one.unwrap_err().problem(), other.unwrap_err().problem());
+    for (store, item) in [("S1", "A"), ("S1", "STOPPED"), ("S1", "SOON"), ("PAUSED", "A")] {
+        node.post("/admin/newSKU", json!({"storeId": store, "itemId": item, "available": 9}))
+            .await
+            .expect(201);
     }
+    put(&node, "/catalog/STOPPED/stop-sale", json!({"reason": "glass"})).await.expect(200);
+    put(&node, "/catalog/SOON/launch", json!({"startsAt": "2099-01-01T00:00:00Z"})).await.expect(200);
+    put(&node, "/stores/PAUSED", json!({"tradingState": "PAUSED"})).await.expect(200);
+    let client = Client::new(cluster.endpoints(), Options::default()).unwrap();
+    let body = |store: &str, item: &str, qty: u64| {
+        let lines = json!([{"storeId": store, "itemId": item, "qty": qty}]);
+        json!({"holdId": HoldId::from_uuid(Uuid::now_v7()), "owner": "cart", "expires": false, "lines": lines})
+    };
+    let hold = async |body: &Value| {
+        in_a_batch_and_alone(async || client.hold_sourced(from_value(body.clone()).unwrap()).await).await
+    };
+    let order = async |mut body: Value| {
+        body["orderId"] = json!(OrderId::from_uuid(Uuid::now_v7()));
+        in_a_batch_and_alone(async || client.check_out(from_value(body.clone()).unwrap()).await).await
+    };
+
+    let (whole, released) = (HoldConfirmation::new(), ReleaseHold { lines: None, reason: None });
+    let sold = hold(&body("S1", "A", 1)).await.unwrap().hold_id.parse().unwrap();
+    in_a_batch_and_alone(async || client.confirm_hold(sold, &whole).await).await.unwrap();
+    let abandoned = hold(&body("S1", "A", 1)).await.unwrap().hold_id.parse().unwrap();
+    in_a_batch_and_alone(async || client.release(abandoned, &released).await).await.unwrap();
+    in_a_batch_and_alone(async || client.confirm_hold(abandoned, &whole).await).await.unwrap_err();
+    let placed = order(body("S1", "A", 2)).await.unwrap().order_id.parse().unwrap();
+    let payment =
+        json!({"paymentId": "p", "outcome": "SUCCEEDED", "amount": {"minor": 500, "currency": "EUR"}});
+    let payment = from_value(payment).unwrap();
+    in_a_batch_and_alone(async || client.report_payment(placed, &payment).await).await.unwrap();
+
+    for (store, item, qty, cause) in [
+        ("S1", "A", 7, Value::Null),
+        ("S1", "STOPPED", 1, json!("SALE_STOPPED")),
+        ("S1", "SOON", 1, json!("NOT_STARTED")),
+        ("PAUSED", "A", 1, json!("STORE_PAUSED")),
+    ] {
+        let body = body(store, item, qty);
+        for refused in [hold(&body).await.unwrap_err(), order(body).await.unwrap_err()] {
+            assert_eq!(json!(refused)["cause"], cause, "{refused:?}");
+        }
+    }
+    let metrics = node.get("/metrics").await.text;
+    let unlogged = metrics.lines().find_map(|line| line.strip_prefix("holdfast_unlogged_refusals_total "));
+    assert_ne!(unlogged.unwrap(), "0");
     let row = node.get(ROW).await.expect(200).body;
-    assert_eq!([&row["available"], &row["reserved"], &row["sold"]], [35, 0, 25]);
+    assert_eq!([&row["available"], &row["reserved"], &row["sold"]], [6, 2, 1]);
     cluster.audit().await;
 }

@@ -176,7 +176,10 @@ async fn occurred_at_needs_no_event_id_and_appears_in_movements_with_the_receipt
                          reversesSeq,reversedKind,alreadyCounted,firstSeq,corrects,reasonCode,runId,bookEntry,counted,superseded,\
                          staff,preordered,signalBasis,editId,storeIds,sellable,reporter,cost,deficit,lot,expiresOn,lots";
     assert!(export.contains(&format!(",occurredAt,receiptKind,{later_columns}\n")), "{export}");
-    assert!(export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,,,,,,,,,,,,,,,,,11,,,,,,\n"), "{export}");
+    assert!(
+        export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,,,,,,,,,,,,,,,,,11,,,,,,\n"),
+        "{export}"
+    );
 
     for body in [json!({"qty": 1, "eventId": "e"}), json!({"qty": 1, "occurredAt": "2024-01-31T00:30:00"})] {
         let refused = shop.node.post(&path("A", "/sale"), body).await.expect_problem(400, "malformed");
@@ -241,9 +244,7 @@ async fn a_retired_row_sells_nothing_new_until_it_is_reactivated() {
 async fn a_refusal_reports_the_current_status_of_the_hold() {
     let shop = Shop::open(1).await;
     shop.create("A", 10).await;
-    let sdk = holdfast_sdk::Client::new([&shop.cluster.nodes[0].http_address], Default::default())
-        .unwrap()
-        .with_coalescing();
+    let sdk = holdfast_sdk::Client::new([&shop.cluster.nodes[0].http_address], Default::default()).unwrap();
     for (ttl_seconds, code) in [(600, "hold_released"), (2, "hold_expired")] {
         let id = format!("H-{}", uuid::Uuid::now_v7());
         let hold = format!("/holds/{id}");

@@ -121,7 +121,7 @@ async fn a_patch_keeps_the_other_fields_before_and_after_the_model_version_is_ra
 #[tokio::test]
 async fn the_sdk_streams_a_search_across_pages() {
     let cluster = Cluster::start(1).await;
-    let client = Client::new(cluster.endpoints(), Options::default()).unwrap().with_coalescing();
+    let client = Client::new(cluster.endpoints(), Options::default()).unwrap();
     for (item, name) in [("A/1", "Salt & pepper"), ("B", "Sugar"), ("C?", "Sea salt"), ("D", "Salted nuts")] {
         let mut entry = CatalogEntry::new();
         entry.name = Some(name.parse().unwrap());

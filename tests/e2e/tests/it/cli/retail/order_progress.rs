@@ -107,7 +107,7 @@ async fn a_cart_is_forced_and_emptied_and_the_low_flag_follows_the_signal_basis(
 #[tokio::test]
 async fn coalesced_writes_and_binary_batches_carry_an_orders_progress() {
     let cluster = Cluster::start(1).await;
-    let client = Client::new(cluster.endpoints(), Options::default()).unwrap().with_coalescing();
+    let client = Client::new(cluster.endpoints(), Options::default()).unwrap();
     let (store, item) = ("S1".parse().unwrap(), "A".parse().unwrap());
     let row = json!({"storeId": "S1", "itemId": "A", "available": 1});
     client.create_sku(&from_value(row).unwrap()).await.unwrap();
