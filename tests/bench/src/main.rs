@@ -75,7 +75,7 @@ struct Cli {
     /// An empty directory for the data of all servers
     #[arg(long)]
     dir: PathBuf,
-    /// An empty directory on a real disk, for `real-disk` and `read`
+    /// An empty directory on a real disk, for `real-disk`, `pipelined` and `read`
     #[arg(long)]
     disk_dir: PathBuf,
     /// Which build the programs in --bin are

@@ -101,7 +101,7 @@ impl<'a, S> Case<'a, S> {
         Self { name, unit: "/s", work: Box::new(work) }
     }
 
-    /// A case that measures CPU time in microseconds.
+    /// A case that measures a time in microseconds.
     pub fn micros(
         name: &'static str,
         work: impl for<'s> Fn(&'s mut S) -> LocalBoxFuture<'s, Result<Sample>> + 'a,

@@ -35,6 +35,8 @@ pub enum Part {
     Launch,
     /// The same three with the data in --disk-dir
     RealDisk,
+    /// The same through the Rust SDK with its default settings, against peers whose clients pipeline
+    Pipelined,
     /// Single reservations against the same server's reads, in --disk-dir
     Read,
     /// Reservations through the order service
@@ -83,7 +85,7 @@ impl Part {
 
     /// Whether its data is in `--disk-dir`.
     pub fn is_on_disk(self) -> bool {
-        matches!(self, Self::RealDisk | Self::Read)
+        matches!(self, Self::RealDisk | Self::Pipelined | Self::Read)
     }
 
     /// The default number of rounds. Comparisons of nearly equal rates need more, and so does a rare stall.
@@ -105,7 +107,13 @@ impl Part {
     /// The default duration of one measurement.
     pub fn seconds(self) -> u64 {
         match self {
-            Self::Reserve | Self::Checkout | Self::Launch | Self::RealDisk | Self::Sdks | Self::Threads => 2,
+            Self::Reserve
+            | Self::Checkout
+            | Self::Launch
+            | Self::RealDisk
+            | Self::Pipelined
+            | Self::Sdks
+            | Self::Threads => 2,
             _ => 1,
         }
     }
@@ -120,6 +128,7 @@ impl Part {
             Self::Checkout => peers::measure(self, config, &[Checkout]).await,
             Self::Launch => peers::measure(self, config, &[Launch, SoldOut]).await,
             Self::RealDisk => peers::measure(self, config, &[Reserve, Checkout, Launch, SoldOut]).await,
+            Self::Pipelined => peers::measure(self, config, &[Reserve, Checkout, SoldOut]).await,
             Self::Read => requests::read::measure(config).await,
             Self::Order => requests::order::measure(config).await,
             Self::Sdks => requests::sdks::measure(config).await,

@@ -4,6 +4,7 @@
 mod holdfast;
 pub mod postgres;
 mod resp;
+pub mod sdk;
 pub mod valkey;
 
 use std::sync::Arc;
@@ -75,7 +76,7 @@ pub struct Tally {
     pub claims: u64,
 }
 
-/// One connection, with one request in flight.
+/// One caller, with one request in flight.
 pub trait Session: Send + 'static {
     fn reserve(&mut self, row: u64) -> impl Future<Output = Result<()>> + Send;
     fn place(&mut self, order: &Order) -> impl Future<Output = Result<()>> + Send;
@@ -88,6 +89,10 @@ pub trait System {
     type Session: Session;
 
     async fn sessions(&mut self, count: usize) -> Result<Vec<Self::Session>>;
+    /// [`CONNECTIONS`] callers that pipeline their requests on so many `connections`, unless the client chooses that itself.
+    async fn pipelined_sessions(&mut self, _connections: usize) -> Result<Vec<Self::Session>> {
+        self.sessions(CONNECTIONS).await
+    }
     async fn create_launch(&mut self, launch: Launch) -> Result<()>;
     /// The servers' process IDs by role.
     fn servers(&self) -> Vec<(String, u32)>;
@@ -99,14 +104,22 @@ pub trait System {
 pub struct Contender<S> {
     pub system: S,
     pub connections: usize,
+    is_pipelined: bool,
     tally: Tally,
     launches: u32,
     sold_out: Option<u32>,
 }
 
 impl<S: System> Contender<S> {
-    pub fn new(system: S) -> Self {
-        Self { system, connections: CONNECTIONS, tally: Tally::default(), launches: 0, sold_out: None }
+    pub fn new(system: S, is_pipelined: bool) -> Self {
+        Self {
+            system,
+            connections: CONNECTIONS,
+            is_pipelined,
+            tally: Tally::default(),
+            launches: 0,
+            sold_out: None,
+        }
     }
 
     /// Measures operations per second. Any response but the expected one is an error.
@@ -116,7 +129,10 @@ impl<S: System> Contender<S> {
             Workload::Launch => self.new_launch(LAUNCH_UNITS, true).await?,
             Workload::SoldOut => self.sold_out_launch().await?,
         };
-        let sessions = self.system.sessions(self.connections).await?;
+        let sessions = match self.is_pipelined {
+            true => self.system.pipelined_sessions(self.connections).await?,
+            false => self.system.sessions(self.connections).await?,
+        };
         let load = drive(sessions, workload, launch, time, &mut self.tally);
         let (result, sample) = with_cpu(self.system.servers(), load).await?;
         result.checked("a measurement").map(|_| sample)

@@ -202,6 +202,11 @@ impl System for Postgres {
         Ok(self.pool[..count].to_vec())
     }
 
+    /// The client pipelines the concurrent queries of one connection. Each is a transaction of its own.
+    async fn pipelined_sessions(&mut self, connections: usize) -> Result<Vec<Caller>> {
+        Ok(self.pool[..connections].iter().cycle().take(CONNECTIONS).cloned().collect())
+    }
+
     async fn create_launch(&mut self, Launch { number, units, has_started }: Launch) -> Result<()> {
         let (id, has_unit_rows) = (launch_id(number), self.has_unit_rows);
         let stock = if has_unit_rows {

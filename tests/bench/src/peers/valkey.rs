@@ -7,9 +7,10 @@ use std::process::Command;
 
 use futures_util::future::try_join_all;
 use holdfast_kit::{Process, Signal};
+use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
-use super::{Claim, Launch, Order, Session, System, Tally, expect, resp};
+use super::{CONNECTIONS, Claim, Launch, Order, Session, System, Tally, expect, resp};
 use crate::credentials::Credentials;
 use crate::endpoint::{self, Endpoint};
 use crate::failure::{During, Result, fail};
@@ -36,8 +37,8 @@ const OPENING: &str = "1000000000";
 const FIRST_ADDRESS: u8 = 241;
 const PORT: &str = "6379";
 const SERVERS: u8 = 3;
-/// How long `WAITAOF` may block. It equals wrk's timeout.
-const WAIT_TIMEOUT_MS: &str = "10000";
+/// Waits for the fsyncs of the primary and one replica. Its timeout equals wrk's.
+const WAIT: [&str; 4] = ["WAITAOF", "1", "1", "10000"];
 
 /// A primary and its replicas, which run until this is dropped.
 pub struct Valkey {
@@ -139,8 +140,19 @@ impl System for Valkey {
         let connections = try_join_all((0..count).map(|_| self.connect(0))).await?;
         Ok(connections
             .into_iter()
-            .map(|connection| Caller { connection, scripts: self.scripts.clone() })
+            .map(|connection| Caller { link: Link::Own(connection), scripts: self.scripts.clone() })
             .collect())
+    }
+
+    async fn pipelined_sessions(&mut self, connections: usize) -> Result<Vec<Caller>> {
+        let mut queues = Vec::new();
+        for _ in 0..connections {
+            let (queue, calls) = mpsc::unbounded_channel();
+            tokio::spawn(pipeline(self.connect(0).await?, calls));
+            queues.push(queue);
+        }
+        let caller = |queue| Caller { link: Link::Shared(queue), scripts: self.scripts.clone() };
+        Ok(queues.into_iter().cycle().take(CONNECTIONS).map(caller).collect())
     }
 
     async fn create_launch(&mut self, Launch { number, units, has_started }: Launch) -> Result<()> {
@@ -170,43 +182,87 @@ impl System for Valkey {
 }
 
 pub struct Caller {
-    connection: Connection,
+    link: Link,
     scripts: Scripts,
+}
+
+/// A command's words, and the channel for its reply.
+type QueuedCall = (Vec<String>, oneshot::Sender<String>);
+
+#[allow(clippy::large_enum_variant, reason = "there is one for each caller")]
+enum Link {
+    Own(Connection),
+    /// The queue of a [`pipeline`].
+    Shared(mpsc::UnboundedSender<QueuedCall>),
 }
 
 impl Session for Caller {
     async fn reserve(&mut self, row: u64) -> Result<()> {
         let (row, hold) = (format!("stock:{row}"), format!("hold:{}", Uuid::now_v7()));
         let command = ["EVALSHA", &self.scripts.reserve, "3", &row, &hold, "movements", "1"];
-        call(&mut self.connection, &command).await.map(drop)
+        self.link.call(&command).await.map(drop)
     }
 
     async fn place(&mut self, Order { id, owner, rows }: &Order) -> Result<()> {
         let (order, [a, b, c]) = (format!("order:{id}"), rows.map(|row| format!("stock:{row}")));
         let command =
             ["EVALSHA", &self.scripts.place, "5", &order, "movements", &a, &b, &c, owner, "1", "1", "1"];
-        expect("PLACED", call(&mut self.connection, &command).await?)
+        expect("PLACED", self.link.call(&command).await?)
     }
 
     async fn pay(&mut self, Order { id, .. }: &Order) -> Result<()> {
         let (order, payment) = (format!("order:{id}"), format!("pi_{id}"));
         let command = ["EVALSHA", &self.scripts.pay, "2", &order, "movements", &payment, "4500", "EUR"];
-        expect("ACCEPTED", call(&mut self.connection, &command).await?)
+        expect("ACCEPTED", self.link.call(&command).await?)
     }
 
     async fn claim(&mut self, launch: u32, owner: &str) -> Result<Claim> {
         let (row, owners) = (format!("stock:launch-{launch}"), format!("owners:{launch}"));
         let hold = format!("hold:{}", Uuid::now_v7());
         let command = ["EVALSHA", &self.scripts.claim, "4", &row, &owners, &hold, "movements", owner];
-        Claim::parse(&call(&mut self.connection, &command).await?)
+        Claim::parse(&self.link.call(&command).await?)
     }
 }
 
-/// Pipelining `WAITAOF` makes a durable write one round trip, as it is for the other systems.
-async fn call(connection: &mut Connection, command: &[&str]) -> Result<String> {
-    connection.send(&[command, &["WAITAOF", "1", "1", WAIT_TIMEOUT_MS]]).await?;
-    let reply = connection.text().await?;
-    await_fsync(connection, 1).await.map(|()| reply)
+impl Link {
+    /// Pipelining `WAITAOF` makes a durable write one round trip, as it is for the other systems.
+    async fn call(&mut self, command: &[&str]) -> Result<String> {
+        match self {
+            Self::Own(connection) => {
+                connection.send(&[command, &WAIT]).await?;
+                let reply = connection.text().await?;
+                await_fsync(connection, 1).await.map(|()| reply)
+            }
+            Self::Shared(queue) => {
+                let (respond, reply) = oneshot::channel();
+                queue
+                    .send((command.iter().map(|&word| word.to_owned()).collect(), respond))
+                    .during("a pipeline")?;
+                reply.await.during("a pipeline")
+            }
+        }
+    }
+}
+
+/// Sends all the calls that wait in one write, with one `WAITAOF` behind them. An error ends it, which fails its callers.
+async fn pipeline(mut connection: Connection, mut queue: mpsc::UnboundedReceiver<QueuedCall>) -> Result<()> {
+    let mut calls = Vec::new();
+    while queue.recv_many(&mut calls, CONNECTIONS).await > 0 {
+        let words =
+            Vec::from_iter(calls.iter().map(|(words, _)| Vec::from_iter(words.iter().map(String::as_str))));
+        connection.send(&Vec::from_iter(words.iter().map(Vec::as_slice).chain([&WAIT[..]]))).await?;
+        let mut replies = Vec::with_capacity(calls.len());
+        for _ in 0..calls.len() {
+            replies.push(connection.text().await?);
+        }
+        await_fsync(&mut connection, 1).await?;
+        for ((_, respond), reply) in calls.drain(..).zip(replies) {
+            drop(respond.send(reply));
+        }
+        // The callers add their next calls first.
+        tokio::task::yield_now().await;
+    }
+    Ok(())
 }
 
 /// The prefix keeps a secret that starts with dashes from being read as a flag.

@@ -7,7 +7,7 @@ use crate::failure::{During, Result};
 use crate::holdfast::Holdfast;
 use crate::parts::{Figures, Goal, Part, ROWS};
 use crate::room::RunConfig;
-use crate::rounds::{Case, Series, merge, one_round};
+use crate::rounds::{Case, Sample, Series, merge, one_round};
 
 /// This build must reach at least this fraction of the baseline build's throughput.
 const GOAL: Goal = Goal::AtLeast(1.0);
@@ -17,6 +17,7 @@ const BATCH_CLIENTS: u64 = 4;
 /// The case names of each workload, for this build and for the baseline.
 const READS: [&str; 2] = ["linearizable reads", "baseline linearizable reads"];
 const SINGLE: [&str; 2] = ["single", "baseline single"];
+const LONE: [&str; 2] = ["a lone caller's p50", "baseline lone caller's p50"];
 const BINCODE: [&str; 2] = ["bincode batches", "baseline bincode batches"];
 const JSON: [&str; 2] = ["JSON batches", "baseline JSON batches"];
 
@@ -42,6 +43,9 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
             batch::json(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
         })
     }));
+    cases.extend([0, 1].map(|build| {
+        Case::micros(LONE[build], move |both: &mut Clusters| lone_latency(&mut both[build]).boxed_local())
+    }));
     let (mut all, mut checks) = (Vec::new(), Vec::new());
     for round in 0..config.rounds {
         let series;
@@ -52,7 +56,14 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
     for [current, baseline] in [READS, SINGLE, BINCODE, JSON] {
         figures.compare(current, baseline, Some(GOAL));
     }
+    figures.compare(LONE[0], LONE[1], Some(Goal::AtMost(1.05)));
     Ok(figures)
+}
+
+async fn lone_latency(holdfast: &mut Holdfast) -> Result<Sample> {
+    let result = holdfast.wrk(&holdfast.address(holdfast.leader), "reserve", ROWS, 1).await?;
+    holdfast.count(&result, 1);
+    Ok(Sample::of(result.p50_ms * 1000.0))
 }
 
 /// Measures one round on fresh clusters, so that reservations do not accumulate. Returns the measurements and descriptions of the

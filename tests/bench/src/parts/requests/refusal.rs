@@ -57,7 +57,7 @@ fn order(stores: usize) -> Value {
     json!({"op": "placeOrder", "orderId": new_order_id(), "lines": [{"groupId": name, "itemId": name, "qty": 1}]})
 }
 
-/// Returns the CPU time of a refusal, as the mean of the nodes. A refused order leaves no trace, so one batch can be repeated.
+/// Returns the CPU time of a refusal, on all nodes together. A refused order leaves no trace, so one batch can be repeated.
 async fn refuse(holdfast: &Holdfast, stores: usize) -> Result<Sample> {
     let orders = Vec::from_iter((0..BATCH_ORDERS).map(|_| order(stores)));
     let batch: BatchRequest = serde_json::from_value(json!({"commands": orders})).during("a batch")?;
@@ -74,5 +74,5 @@ async fn refuse(holdfast: &Holdfast, stores: usize) -> Result<Sample> {
         }
     }
     holdfast.until_converged().await?;
-    Ok(Sample::of((used() - before) as f64 / (refused * nodes.len()) as f64))
+    Ok(Sample::of((used() - before) as f64 / f64::from(refused)))
 }
