@@ -1268,7 +1268,7 @@ export interface components {
       /** The key's secrets, oldest first. It is empty if the key has never been rotated. */
       secrets: ListedSecret[];
     };
-    /** What a GS1 label says about its lot. */
+    /** The lot and the expiry date from a GS1 label. */
     LabelLot: {
       /** The last day on which it may be sold. */
       expiresOn?: string | null;
@@ -1779,7 +1779,7 @@ export interface components {
     };
     /** Recalls one lot in every store. */
     NewLotStopSale: {
-      /** What staff are told, such as the number of a recall. */
+      /** The reason that staff see, such as the number of a recall. */
       reason: Reason;
     };
     /** Makes a refund due, or records one that was paid already, in any state of the order. */
@@ -1868,7 +1868,7 @@ export interface components {
     NewStopSale: {
       /** If set, the request is refused with `version_conflict` unless the stop-sale has this `version`, or with 0 does not exist. */
       ifVersion?: number | null;
-      /** What staff are told, such as the number of a recall. */
+      /** The reason that staff see, such as the number of a recall. */
       reason: Reason;
       /** The import that this request belongs to. Its undo resumes the sale. */
       runId?: RunId | null;
@@ -3006,7 +3006,7 @@ export interface components {
         response: Availability;
       };
       "POST /batch": {
-        query?: { details?: boolean; modelVersion?: number; background?: boolean; };
+        query?: { details?: boolean; modelVersion?: number; explain?: boolean; background?: boolean; };
         body: BatchBody;
         response: BatchResult;
       };
@@ -4392,7 +4392,7 @@ export interface components {
     StopSale: {
       /** Who stopped it. */
       by?: Actor | null;
-      /** What staff are told. */
+      /** The reason that staff see. */
       reason: string;
       /** When the sale was stopped, in RFC 3339. */
       since: string;
@@ -4407,7 +4407,7 @@ export interface components {
       itemId: ItemId;
       /** The lot's code. */
       lot: LotCode;
-      /** What staff are told. */
+      /** The reason that staff see. */
       reason: string;
       /** When the sale was stopped, in RFC 3339. */
       since: string;

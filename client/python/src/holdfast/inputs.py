@@ -993,7 +993,7 @@ class NewStopSale(TypedDict):
     ifVersion: ReadOnly[NotRequired[int | None]]
     """If set, the request is refused with `version_conflict` unless the stop-sale has this `version`, or with 0 does not exist."""
     reason: ReadOnly[Reason]
-    """What staff are told, such as the number of a recall."""
+    """The reason that staff see, such as the number of a recall."""
     runId: ReadOnly[NotRequired[RunId | UUID | None]]
     """The import that this request belongs to. Its undo resumes the sale."""
 

@@ -642,7 +642,7 @@ class StopSale(TypedDict):
     by: NotRequired[Actor | None]
     """Who stopped it."""
     reason: str
-    """What staff are told."""
+    """The reason that staff see."""
     since: str
     """When the sale was stopped, in RFC 3339."""
     version: NotRequired[int | None]
@@ -914,7 +914,7 @@ class ItemCost(TypedDict):
 
 @final
 class LabelLot(TypedDict):
-    """What a GS1 label says about its lot."""
+    """The lot and the expiry date from a GS1 label."""
 
     expiresOn: NotRequired[str | None]
     """The last day on which it may be sold."""

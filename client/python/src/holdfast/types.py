@@ -1592,7 +1592,7 @@ class StopSale(TypedDict):
     by: NotRequired[Actor | None]
     """Who stopped it."""
     reason: str
-    """What staff are told."""
+    """The reason that staff see."""
     since: str
     """When the sale was stopped, in RFC 3339."""
     version: NotRequired[int | None]
@@ -1610,7 +1610,7 @@ class StoppedLot(TypedDict):
     lot: LotCode
     """The lot's code."""
     reason: str
-    """What staff are told."""
+    """The reason that staff see."""
     since: str
     """When the sale was stopped, in RFC 3339."""
 
@@ -3320,7 +3320,7 @@ class KeySecrets(TypedDict):
 
 @final
 class LabelLot(TypedDict):
-    """What a GS1 label says about its lot."""
+    """The lot and the expiry date from a GS1 label."""
 
     expiresOn: NotRequired[str | None]
     """The last day on which it may be sold."""
@@ -3672,7 +3672,7 @@ class NewLotStopSale(TypedDict):
     """Recalls one lot in every store."""
 
     reason: Reason
-    """What staff are told, such as the number of a recall."""
+    """The reason that staff see, such as the number of a recall."""
 
 
 @final
@@ -3772,7 +3772,7 @@ class NewStopSale(TypedDict):
     ifVersion: NotRequired[int | None]
     """If set, the request is refused with `version_conflict` unless the stop-sale has this `version`, or with 0 does not exist."""
     reason: Reason
-    """What staff are told, such as the number of a recall."""
+    """The reason that staff see, such as the number of a recall."""
     runId: NotRequired[RunId | None]
     """The import that this request belongs to. Its undo resumes the sale."""
 

@@ -132,8 +132,7 @@ async fn coalesced_calls_get_the_results_and_causes_of_plain_requests() {
     in_a_batch_and_alone(async || client.release(abandoned, &released).await).await.unwrap();
     in_a_batch_and_alone(async || client.confirm_hold(abandoned, &whole).await).await.unwrap_err();
     let placed = order(body("S1", "A", 2)).await.unwrap().order_id.parse().unwrap();
-    let payment =
-        json!({"paymentId": "p", "outcome": "SUCCEEDED", "amount": {"minor": 500, "currency": "EUR"}});
+    let payment = json!({"paymentId": "p", "outcome": "SUCCEEDED", "amountMinor": 500, "currency": "EUR"});
     let payment = from_value(payment).unwrap();
     in_a_batch_and_alone(async || client.report_payment(placed, &payment).await).await.unwrap();
 

@@ -7,7 +7,7 @@ import io.holdfast.json.JsonModel;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** What a GS1 label says about its lot. */
+/** The lot and the expiry date from a GS1 label. */
 public final class LabelLot extends JsonModel {
   public LabelLot(JsonNode json) { super(json); }
 

@@ -15,7 +15,7 @@ public final class NewLotStopSale extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewLotStopSale fromPlain(Map<String, Object> fields) { return new NewLotStopSale(Json.tree(fields)); }
 
-  /** What staff are told, such as the number of a recall. */
+  /** The reason that staff see, such as the number of a recall. */
   public String reason() { return read("reason", node -> node.asString("")); }
 
   public static Builder builder() { return new Builder(); }
@@ -23,7 +23,7 @@ public final class NewLotStopSale extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** What staff are told, such as the number of a recall. */
+    /** The reason that staff see, such as the number of a recall. */
     public Builder reason(String value) { set("reason", value, false); return this; }
 
     public NewLotStopSale build() { return new NewLotStopSale(finish("NewLotStopSale", "reason")); }

@@ -19,7 +19,7 @@ public final class NewStopSale extends JsonModel {
    * with 0 does not exist. May be null. */
   public Long ifVersion() { return read("ifVersion", node -> node.asLong(0)); }
 
-  /** What staff are told, such as the number of a recall. */
+  /** The reason that staff see, such as the number of a recall. */
   public String reason() { return read("reason", node -> node.asString("")); }
 
   /** The import that this request belongs to. Its undo resumes the sale. May be null. */
@@ -38,7 +38,7 @@ public final class NewStopSale extends JsonModel {
      * with 0 does not exist. */
     public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
-    /** What staff are told, such as the number of a recall. */
+    /** The reason that staff see, such as the number of a recall. */
     public Builder reason(String value) { set("reason", value, false); return this; }
 
     /** The import that this request belongs to. Its undo resumes the sale. */

@@ -17,7 +17,7 @@ public final class StopSale extends JsonModel {
   /** Who stopped it. May be null. */
   public String by() { return read("by", node -> node.asString("")); }
 
-  /** What staff are told. */
+  /** The reason that staff see. */
   public String reason() { return read("reason", node -> node.asString("")); }
 
   /** When the sale was stopped, in RFC 3339. */

@@ -23,7 +23,7 @@ public final class StoppedLot extends JsonModel {
   /** The lot's code. */
   public String lot() { return read("lot", node -> node.asString("")); }
 
-  /** What staff are told. */
+  /** The reason that staff see. */
   public String reason() { return read("reason", node -> node.asString("")); }
 
   /** When the sale was stopped, in RFC 3339. */
