@@ -21,7 +21,7 @@ const SYSTEMS: [&str; 3] = [POSTGRES, HOLDFAST, VALKEY];
 /// PostgreSQL has a process per connection, so on a small machine it can be faster with fewer.
 const POSTGRES_CONNECTIONS: [usize; 3] = [8, 24, CONNECTIONS];
 /// `WAITAOF` blocks its connection, so a second pipeline keeps Valkey busy meanwhile. More of them make smaller batches.
-const VALKEY_PIPELINES: [usize; 3] = [1, 2, 4];
+const VALKEY_PIPELINES: [usize; 3] = [2, 4, 16];
 /// Long enough for each of PostgreSQL's backends to compile its functions.
 const WARM_UP: Duration = Duration::from_millis(500);
 

@@ -40,11 +40,16 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Connection<S> {
         self.line().await
     }
 
+    /// Reads a reply that is a non-negative integer.
+    pub async fn integer(&mut self) -> Result<u64> {
+        self.number(':').await
+    }
+
     /// Reads a reply that is an array of non-negative integers.
     pub async fn integers(&mut self) -> Result<Vec<u64>> {
         let mut integers = Vec::new();
         for _ in 0..self.number('*').await? {
-            integers.push(self.number(':').await?);
+            integers.push(self.integer().await?);
         }
         Ok(integers)
     }

@@ -246,15 +246,17 @@ impl Link {
 
 /// Sends all the calls that wait in one write, with one `WAITAOF` behind them. An error ends it, which fails its callers.
 async fn pipeline(mut connection: Connection, mut queue: mpsc::UnboundedReceiver<QueuedCall>) -> Result<()> {
-    let mut calls = Vec::new();
+    // A replica responds to a request for its offsets before its fsync. Without a second request, `WAITAOF` would wait for its periodic report.
+    let (mut calls, waits) = (Vec::new(), [&["WAIT", "1", WAIT[3]][..], &WAIT]);
     while queue.recv_many(&mut calls, CONNECTIONS).await > 0 {
         let words =
             Vec::from_iter(calls.iter().map(|(words, _)| Vec::from_iter(words.iter().map(String::as_str))));
-        connection.send(&Vec::from_iter(words.iter().map(Vec::as_slice).chain([&WAIT[..]]))).await?;
+        connection.send(&Vec::from_iter(words.iter().map(Vec::as_slice).chain(waits))).await?;
         let mut replies = Vec::with_capacity(calls.len());
         for _ in 0..calls.len() {
             replies.push(connection.text().await?);
         }
+        connection.integer().await?;
         await_fsync(&mut connection, 1).await?;
         for ((_, respond), reply) in calls.drain(..).zip(replies) {
             drop(respond.send(reply));
