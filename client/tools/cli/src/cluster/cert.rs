@@ -83,9 +83,8 @@ impl Dev {
 /// Generates a CA and one certificate signed by it, and writes them to `dir`.
 fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
     let authority =
-        KeyPair::generate().and_then(|key| CertifiedIssuer::self_signed(authority_params(name), key));
-    let authority = authority.map_err(generation_failure)?;
-    let key = KeyPair::generate().map_err(generation_failure)?;
+        CertifiedIssuer::self_signed(authority_params(name), new_key()?).map_err(generation_failure)?;
+    let key = new_key()?;
     let certificate = end_entity(name, hosts).and_then(|params| params.signed_by(&key, &authority));
     let certificate = certificate.map_err(generation_failure)?;
     let made = DirBuilder::new().recursive(true).mode(SECRET_DIR_MODE).create(dir);
@@ -102,6 +101,12 @@ pub fn warn_of_lifetime(lifetime: Duration, remedy: &str, out: &Output) {
             "warning: iPhones, iPads and Macs refuse a server certificate that is valid for more than 825 days; {remedy}"
         ));
     }
+}
+
+/// Generates a P-256 key. The library's default is P-384, which makes a handshake several times as costly, and so lets a burst of
+/// new connections overload a server.
+pub fn new_key() -> Result<KeyPair, Failure> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(generation_failure)
 }
 
 pub fn generation_failure(error: rcgen::Error) -> Failure {
@@ -133,4 +138,12 @@ fn write(path: &Path, text: &str) -> CliResult {
     let file = OpenOptions::new().write(true).create_new(true).mode(SECRET_MODE).open(path);
     let written = file.and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| Failure::file(path, &error))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn keys_are_p256_whatever_the_librarys_default() {
+        assert_eq!(super::new_key().ok().unwrap().algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256);
+    }
 }

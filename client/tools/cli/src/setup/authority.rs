@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 use super::der::Fields;
 use super::files::{read, replace};
-use crate::cluster::cert::{authority_params, end_entity, generation_failure};
+use crate::cluster::cert::{authority_params, end_entity, generation_failure, new_key};
 
 const KEY_FILE: &str = "ca.key";
 const CHAIN_FILE: &str = "chain.crt";
@@ -60,7 +60,7 @@ impl CompanyCa {
             return Err(Failure::file(file, &"it has a certificate that is not a CA's"));
         }
         let authority = Authority::new(file, key, chain);
-        let key = KeyPair::generate().map_err(generation_failure)?;
+        let key = new_key()?;
         let sample = authority.sign("sample", &[host.to_owned()], &key, SystemTime::now() + BACKDATING)?;
         authority.verify(&sample).map_err(|error| {
             let fix = "start it with the certificate of --ca-key, followed by a valid chain up to the root";
@@ -88,7 +88,7 @@ impl Authority {
     /// Generates a root. Its name is unique, so that a client can tell it from the one that it replaces.
     pub fn generate(kind: &str) -> Result<Self, Failure> {
         let name = format!("Holdfast {:.8} {kind}", Uuid::new_v4().simple().to_string());
-        let key = KeyPair::generate().map_err(generation_failure)?;
+        let key = new_key()?;
         let params = valid_until(authority_params(&name), SystemTime::now() + AUTHORITY_LIFETIME);
         let root = params.self_signed(&key).map_err(generation_failure)?;
         Ok(Self::new(Path::new(kind), key, vec![root.der().clone()]))

@@ -10,14 +10,13 @@ use std::time::SystemTime;
 use holdfast_engines::backup::Recipients;
 use holdfast_engines::output::failure::{CliResult, Failure};
 use holdfast_tls::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
-use rcgen::KeyPair;
 
 use super::authority::{Authority, read_key};
 use super::directory::{Directory, PEER, SERVER};
 use super::files::{create, read, remove, replace};
 use super::keys::Key;
 use super::manifest::Host;
-use crate::cluster::cert::generation_failure;
+use crate::cluster::cert::new_key;
 use crate::cluster::key::{hash, read_secret};
 
 const SUPERSEDED_FILE: &str = "superseded";
@@ -49,7 +48,7 @@ pub fn write(directory: &Directory, host: &Host, certificates: Certificates) -> 
                 (read_key(&folder.join(&key_file))?, expiry)
             }
             Certificates::Renew(expiry) | Certificates::Rekey(expiry) => {
-                let key = KeyPair::generate().map_err(generation_failure)?;
+                let key = new_key()?;
                 secrets.push((key_file, Some(key.serialize_pem())));
                 (key, expiry)
             }
