@@ -2,6 +2,7 @@
 //!
 //! A call that finds its lane idle is sent by its own caller, as a plain request. Calls that arrive meanwhile are queued, and a task
 //! sends them in batches. A batch waits for the response to the previous one, but only briefly, so a slow request holds up no other.
+//! The lane stays busy until its last batch has ended, so that those callers' next calls share one request again.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -10,7 +11,8 @@ use std::time::Duration;
 use holdfast_api::MAX_CALLS;
 use parking_lot::Mutex;
 use reqwest::header::HeaderValue;
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
+use tokio::task::JoinSet;
 
 /// How long queued calls wait for the batch in flight. It is about a commit on a local network.
 const MAX_WAIT: Duration = Duration::from_millis(2);
@@ -27,9 +29,16 @@ struct Lanes<T, A> {
     /// The lanes that have a plain request in flight.
     single: HashSet<Lane>,
     /// The lanes that a task is draining, with their items.
-    queued: HashMap<Lane, Vec<(T, oneshot::Sender<A>)>>,
+    queued: HashMap<Lane, Queued<T, A>>,
     /// The addresses of servers that take no batches, such as the order service.
     unsupported: HashSet<String>,
+}
+
+#[derive(Debug)]
+struct Queued<T, A> {
+    calls: Vec<(T, oneshot::Sender<A>)>,
+    /// Wakes the lane's task.
+    arrived: Arc<Notify>,
 }
 
 /// How a call is sent.
@@ -75,14 +84,18 @@ impl<T: Send + 'static, A: Send + 'static> CoalescingQueue<T, A> {
         }
         let (respond, response) = oneshot::channel();
         if let Some(queued) = lanes.queued.get_mut(&lane) {
-            queued.push((item(), respond));
+            queued.calls.push((item(), respond));
+            queued.arrived.notify_one();
         } else if lanes.single.insert(lane.clone()) {
             return Turn::Single(Some(SingleGuard(self, lane)));
         } else {
-            lanes.queued.insert(lane.clone(), vec![(item(), respond)]);
+            let arrived = Arc::new(Notify::new());
+            lanes
+                .queued
+                .insert(lane.clone(), Queued { calls: vec![(item(), respond)], arrived: arrived.clone() });
             drop(lanes);
             let send = sender(&lane);
-            tokio::spawn(Drainer { queue: self.clone(), lane: Some(lane) }.run(send));
+            tokio::spawn(Drainer { queue: self.clone(), lane: Some(lane) }.run(send, arrived));
         }
         Turn::Queued(response)
     }
@@ -93,33 +106,48 @@ impl<T: Send + 'static, A: Send + 'static> CoalescingQueue<T, A> {
     }
 }
 
-/// The task that sends a lane's batches. It frees the lane when the queue is empty, or when its runtime shuts down.
+/// The task that sends a lane's batches. It frees the lane when the last one has ended, or when its runtime shuts down.
 struct Drainer<T, A> {
     queue: Arc<CoalescingQueue<T, A>>,
     lane: Option<Lane>,
 }
 
 impl<T: Send + 'static, A: Send + 'static> Drainer<T, A> {
-    async fn run<F: Future<Output = Vec<A>> + Send + 'static>(mut self, send: impl Fn(Vec<T>) -> F) {
-        loop {
+    async fn run<F: Future<Output = Vec<A>> + Send + 'static>(
+        mut self,
+        send: impl Fn(Vec<T>) -> F,
+        arrived: Arc<Notify>,
+    ) {
+        let mut in_flight = JoinSet::new();
+        while self.lane.is_some() {
             // Callers that have just got a response add their next call to this batch.
             tokio::task::yield_now().await;
-            let Some((items, callers)) = self.next_batch() else { return };
-            let request = tokio::spawn(respond(send(items), callers));
-            let _ = tokio::time::timeout(MAX_WAIT, request).await;
+            while in_flight.try_join_next().is_some() {}
+            let (items, callers) = self.next_batch(in_flight.is_empty());
+            if items.is_empty() {
+                tokio::select! {
+                    () = arrived.notified() => {}
+                    _ = in_flight.join_next() => {}
+                }
+                continue;
+            }
+            in_flight.spawn(respond(send(items), callers));
+            let _ = tokio::time::timeout(MAX_WAIT, in_flight.join_next()).await;
         }
     }
 
-    /// Takes the items whose callers still wait.
-    fn next_batch(&mut self) -> Option<(Vec<T>, Vec<oneshot::Sender<A>>)> {
+    /// Takes items whose callers still wait. Frees the lane if there are none and it `is_idle`.
+    fn next_batch(&mut self, is_idle: bool) -> (Vec<T>, Vec<oneshot::Sender<A>>) {
         let mut lanes = self.queue.0.lock();
-        let queued = lanes.queued.get_mut(self.lane.as_ref()?)?;
-        queued.retain(|(_, caller)| !caller.is_closed());
-        if queued.is_empty() {
-            lanes.queued.remove(&self.lane.take()?);
-            return None;
+        let queued = self.lane.as_ref().and_then(|lane| lanes.queued.get_mut(lane));
+        let calls = &mut queued.expect("the task owns its lane").calls;
+        calls.retain(|(_, caller)| !caller.is_closed());
+        let count = calls.len().min(MAX_CALLS);
+        let batch = calls.drain(..count).unzip();
+        if let Some(lane) = self.lane.take_if(|_| count == 0 && is_idle) {
+            lanes.queued.remove(&lane);
         }
-        Some(queued.drain(..queued.len().min(MAX_CALLS)).unzip())
+        batch
     }
 }
 
