@@ -180,7 +180,8 @@ impl Client {
         let url = |after: Option<u64>| {
             let url =
                 Url(path(CatalogRoute::Orders, &[item])).with("stage", Some(stage)).with("since", since);
-            url.with("lot", lot).with("after", after).0
+            // The node traces the lot again for each page.
+            url.with("lot", lot).with("after", after).with("limit", Some(1000)).0
         };
         let mut all: ItemOrderPage = self.get(&url(None)).await?;
         while all.next.is_some() {

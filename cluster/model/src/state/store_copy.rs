@@ -72,14 +72,22 @@ impl Inventory {
         roster.iter().skip(from).map(|&slot| (self.item_on(slot), self.rows.get(slot).on_hand()))
     }
 
-    /// The units that other stores have shipped to a row and that have not arrived, including blocked ones.
-    #[must_use]
-    pub fn shipped_to(&self, store: &StoreId, item: &ItemId) -> i64 {
-        let row = self.row_slot(store, item).filter(|&row| self.transfers.in_transit_on(row) > 0);
-        let Some(row) = row else { return 0 };
-        let open = self.open_transfers_on(row).map(|ix| self.transfers.get(ix));
-        let shipped = open.filter(|transfer| transfer.to == row && !transfer.is_delivery());
-        shipped.fold(0, |sum: i64, transfer| sum.saturating_add_unsigned(transfer.in_transit()))
+    /// Like [`Self::past_and_present_rows`], with the units that other stores have shipped to each row and that have not arrived. Those
+    /// include blocked ones.
+    pub fn rows_with_shipments(
+        &self,
+        store: &StoreId,
+        from: usize,
+    ) -> impl Iterator<Item = (&ItemId, i64, i64)> + use<'_> {
+        let roster = self.stores.find(store.as_str()).map_or_default(|store| self.rows.roster(store));
+        roster.iter().skip(from).map(|&row| {
+            let open = (self.transfers.in_transit_on(row) > 0).then(|| self.open_transfers_on(row));
+            let open = open.into_iter().flatten().map(|ix| self.transfers.get(ix));
+            let shipped = open.filter(|transfer| transfer.to == row && !transfer.is_delivery());
+            let shipped =
+                shipped.fold(0, |sum: i64, transfer| sum.saturating_add_unsigned(transfer.in_transit()));
+            (self.item_on(row), self.rows.get(row).on_hand(), shipped)
+        })
     }
 
     /// The stores that have a record or have ever had a row, in no particular order.

@@ -62,7 +62,7 @@ impl StoreFlow {
     /// Loads up to `limit` further rows, including removed ones. Returns whether there may be more.
     pub fn load(&mut self, inventory: &Inventory, limit: usize, averages: &Averages) -> bool {
         let (first, end) = (self.rows.len(), *self.query.times.end());
-        for (item, on_hand) in inventory.past_and_present_rows(&self.store, first).take(limit) {
+        for (item, on_hand, shipped) in inventory.rows_with_shipments(&self.store, first).take(limit) {
             let mut listed_as = item;
             while let TaggedItem { merged_into: Some(into), merged_at, .. } = inventory.own_tags(listed_as)
                 && *merged_at <= Some(end)
@@ -82,7 +82,7 @@ impl StoreFlow {
                 invoiced: [0; 2],
                 first_change_at: None,
             };
-            let now = [on_hand, inventory.shipped_to(&self.store, item)];
+            let now = [on_hand, shipped];
             let books = RowBooks::new(self.query.times.clone(), row, averages.cost(cost_owner), now);
             self.positions.insert(item.clone(), self.rows.len());
             let through = inventory.last_seq();

@@ -100,7 +100,8 @@ pub struct RowLots {
 #[derive(Default)]
 pub struct LotBook {
     pub(super) items: HashMap<ItemId, Item>,
-    pub(super) by_store: BTreeMap<StoreId, BTreeSet<ItemId>>,
+    /// Each store's rows, with the [`Shelf::first_expiry`] of their outcomes.
+    pub(super) by_store: BTreeMap<StoreId, BTreeMap<ItemId, i32>>,
     /// The items that have unreviewed rows, or whose rules may have changed.
     pub(super) unreviewed: BTreeSet<ItemId>,
     pub(super) unsaved: Unsaved,
@@ -155,8 +156,15 @@ impl LotBook {
         let row = |item: &ItemId| self.items.get(item)?.lots(store, item, now);
         match items {
             Some(items) => items.iter().filter_map(row).collect(),
-            None => self.by_store.get(store).into_iter().flatten().filter_map(row).collect(),
+            None => self.by_store.get(store).into_iter().flat_map(BTreeMap::keys).filter_map(row).collect(),
         }
+    }
+
+    /// The items of a store among which are all that have a lot which expires by `day`. It reads none of their rows.
+    #[must_use]
+    pub fn items_expiring_by(&self, store: &StoreId, day: i32) -> Vec<ItemId> {
+        let rows = self.by_store.get(store).into_iter().flatten();
+        rows.filter(|(_, first)| **first <= day).map(|(item, _)| item.clone()).collect()
     }
 
     /// The first store after `after` that has a row of an item with lots.
@@ -177,7 +185,7 @@ impl LotBook {
         self.unreviewed.insert(id.clone());
         self.unsaved.note(id, store, false);
         let row = item.rows.entry(store.clone()).or_insert_with(|| {
-            self.by_store.entry(store.clone()).or_default().insert(id.clone());
+            self.by_store.entry(store.clone()).or_default().insert(id.clone(), i32::MAX);
             let newest_change = (movement.kind != MovementKind::Created)
                 .then(|| Position::committed(movement.at_utc, movement.prev_seq));
             Row { head: Head { newest_change, ..Head::default() }, ..Row::default() }
@@ -309,6 +317,7 @@ impl LotBook {
         row.outcome = codec::encode(&(&replayed.shelf, &history.blocks, history.last_block)).into();
         row.history = if history.is_empty() { Box::default() } else { codec::encode(&history).into() };
         item.index(store, (&earlier, &earlier_shelf), &history, &replayed.shelf);
+        self.by_store.entry(store.clone()).or_default().insert(id.clone(), replayed.shelf.first_expiry());
         item.unreviewed.insert(store.clone());
         self.unreviewed.insert(id.clone());
         self.unsaved.note(id, store, true);

@@ -107,12 +107,12 @@ impl LotBook {
         match codec::decode(bytes)? {
             Saved::Start(item, start) => self.items.entry(item).or_default().start = start,
             Saved::Head(item, store, head) => {
-                self.by_store.entry(store.clone()).or_default().insert(item.clone());
+                self.by_store.entry(store.clone()).or_default().entry(item.clone()).or_insert(i32::MAX);
                 self.unreviewed.insert(item.clone());
                 self.items.entry(item).or_default().rows.entry(store).or_default().head = head;
             }
             Saved::Parts(id, store, outcome, history) => {
-                let item = self.items.entry(id).or_default();
+                let item = self.items.entry(id.clone()).or_default();
                 let row = item.rows.entry(store.clone()).or_default();
                 (row.outcome, row.history) = (outcome.as_bytes().into(), history.as_bytes().into());
                 let (shelf, ..): Outcome = decode(outcome.as_bytes());
@@ -122,6 +122,7 @@ impl LotBook {
                     &decode(history.as_bytes()),
                     &shelf,
                 );
+                self.by_store.entry(store).or_default().insert(id, shelf.first_expiry());
             }
         }
         Ok(())

@@ -107,6 +107,12 @@ impl Shelf {
         self.lots().filter(|it| it.max > 0 && !it.is_stale(self.now.0))
     }
 
+    /// No lot that is open, now or after movements without a lot, expires before this day. One without a date may get any.
+    pub(super) fn first_expiry(&self) -> i32 {
+        let possible = self.lots().filter(|it| it.max.max(it.ceiling) > 0);
+        possible.map(|it| it.lot.expires_on.unwrap_or(i32::MIN)).min().unwrap_or(i32::MAX)
+    }
+
     fn units(&self) -> u64 {
         self.on_hand.max(0).unsigned_abs()
     }

@@ -97,7 +97,11 @@ impl Chain {
             let rules = self.rules(&row.item);
             Listing::new(row, rules).lots(None, None)
         };
-        rows.into_iter().flat_map(listing).collect()
+        let lots = Vec::from_iter(rows.into_iter().flat_map(listing));
+        for (lot, day) in lots.iter().filter_map(|lot| Some((lot, lot.expires_on?))) {
+            assert!(book.items_expiring_by(&lot.store_id, day.0).contains(&lot.item_id), "{lot:?}");
+        }
+        lots
     }
 
     /// Each lot as its code with its likely and its largest quantity.

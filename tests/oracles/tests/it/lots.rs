@@ -58,6 +58,10 @@ fn review(log: Vec<Entry>) -> usize {
                 "{on_hand} on hand: {lots:?}"
             );
             for lot in lots {
+                let is_found = |day: holdfast_api::Date| {
+                    book.items_expiring_by(&lot.store_id, day.0).contains(&lot.item_id)
+                };
+                assert!(lot.expires_on.is_none_or(is_found), "{lot:?}");
                 assert!(
                     lot.likely_qty <= lot.max_qty && lot.max_qty <= on_hand,
                     "{on_hand} on hand: {lot:?}"

@@ -75,7 +75,8 @@ impl Selection {
 
     fn lots(&self, replica: &Replica, book: &LotBook, store: &StoreId) -> Vec<StoreLot> {
         let mut lots = Vec::new();
-        for rows in listings(replica, book, store, self.items.as_deref(), self.today).chunks(ROWS_PER_READ) {
+        let items = self.items.clone().or_else(|| Some(book.items_expiring_by(store, self.expires_by?.0)));
+        for rows in listings(replica, book, store, items.as_deref(), self.today).chunks(ROWS_PER_READ) {
             replica.read(|it| {
                 lots.extend(
                     rows.iter().flat_map(|row| row.lots(self.expires_by, self.shows_costs.then_some(it))),

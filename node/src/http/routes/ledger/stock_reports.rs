@@ -14,9 +14,7 @@ use holdfast_api::{
 use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{
-    Cost, Inventory, Reference, RowFilter, StoreId, TaggedItem, Unit, UtcMillis, is_same_name, name_key,
-};
+use holdfast_model::{Cost, Reference, StoreId, TaggedItem, Unit, UtcMillis, is_same_name, name_key};
 use holdfast_report::books::{Averages, PeriodQuery, RowPeriod, item_lines};
 use holdfast_report::{Day, Zone};
 
@@ -159,22 +157,18 @@ async fn stock_value(State(app): State<App>, principal: Principal, uri: Uri) -> 
 }
 
 async fn current_value(app: &App, store: StoreId) -> StoreValue {
-    let (mut sums, mut after) = (StoreSums::default(), None);
-    loop {
-        let read = |inventory: &Inventory| {
-            let scan = inventory.scan_rows(&store, &RowFilter::default(), after, ROWS_PER_READ);
-            for (_, row) in &scan.items {
-                let tags = inventory.item_tags(&row.row.item);
-                sums.add(row.on_hand(), inventory.shipped_to(&store, &row.row.item), tags, tags.exact_cost());
+    let mut sums = StoreSums::default();
+    let count = app.replica().read(|inventory| inventory.past_and_present_rows(&store, 0).count());
+    for first in (0..count).step_by(ROWS_PER_READ) {
+        app.replica().read(|inventory| {
+            for (item, on_hand, shipped) in inventory.rows_with_shipments(&store, first).take(ROWS_PER_READ) {
+                let tags = inventory.item_tags(item);
+                sums.add(on_hand, shipped, tags, tags.exact_cost());
             }
-            scan.resume
-        };
-        after = app.replica().read(read);
+        });
         await_scan_turn(app).await;
-        if after.is_none() {
-            return sums.finish(store);
-        }
     }
+    sums.finish(store)
 }
 
 async fn past_value(app: &App, store: StoreId, at: UtcMillis) -> Result<StoreValue, Problem> {
