@@ -376,7 +376,12 @@ impl Holdfast {
 
     /// Returns an SDK client. It has the admin key, because benchmarks also use it for setup.
     pub fn client(&self) -> Result<Client> {
-        self.client_with(self.credentials.as_ref().map(|credentials| credentials.admin_key.as_str()))
+        self.client_with(self.admin_key())
+    }
+
+    /// The administrator's key, unless the cluster has no authentication.
+    pub fn admin_key(&self) -> Option<&str> {
+        self.credentials.as_ref().map(|credentials| credentials.admin_key.as_str())
     }
 
     /// A node's response to `GET /cluster`.

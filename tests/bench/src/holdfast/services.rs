@@ -19,6 +19,7 @@ use crate::load::output;
 const ORDER_PORT: u16 = 8081;
 const SYNC_PORT: u16 = 8083;
 const AGENT_PORT: u16 = 8084;
+const OFFICE_PORT: u16 = 8086;
 /// The sync service first copies every row.
 const START_TIMEOUT: Duration = Duration::from_secs(600);
 
@@ -139,6 +140,19 @@ impl Holdfast {
     /// Starts the agent of `store` with these `endpoints`, and waits until it takes events. It always has the same directory.
     pub async fn start_agent(&self, store: &StoreId, endpoints: &[String]) -> Result<Service> {
         self.start_service(self.agent_command(store, endpoints), &self.dir.join("agent"), AGENT_PORT).await
+    }
+
+    /// Starts the back office, which serves browsers without TLS.
+    pub async fn start_office(&self) -> Result<Service> {
+        let address = format!("{}:{OFFICE_PORT}", self.host(NODES));
+        let mut command = Command::new(self.config.bin.join("holdfast"));
+        command.args(["--endpoints", &self.endpoints().join(",")]);
+        command.args(self.credentials.iter().flat_map(|credentials| ["--ca".into(), credentials.ca()]));
+        command.args(["office", "--http", &address, "--stop-when-stdin-closes"]);
+        let daemon = self.config.registry.start(command, &self.dir.join("office.log"), Signal::TERM)?;
+        let url = format!("http://{address}");
+        eventually("the back office", async || self.http.get(&format!("{url}/readyz")).await).await?;
+        Ok(Service { daemon, url, dir: self.dir.clone() })
     }
 
     fn agent_command(&self, store: &StoreId, endpoints: &[String]) -> Command {

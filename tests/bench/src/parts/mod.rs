@@ -8,6 +8,7 @@ mod figures;
 pub mod growth;
 pub mod peers;
 pub mod requests;
+pub mod sweep;
 pub mod trading;
 
 use clap::ValueEnum;
@@ -55,6 +56,8 @@ pub enum Part {
     Expiry,
     /// A day of a whole chain, with both services, the web shop and the stores' devices
     Chain,
+    /// Every route, command and page, at ten times the stores and the age
+    Sweep,
     /// Orders, till events and reads at default settings, for --commands commands
     Trading,
     /// The share of the leader's CPU time that is on its Raft thread
@@ -96,6 +99,7 @@ impl Part {
             | Self::CountList
             | Self::Lots
             | Self::Books
+            | Self::Sweep
             | Self::Threads
             | Self::Batch
             | Self::Budget
@@ -127,8 +131,9 @@ impl Part {
             Self::Reserve => peers::measure(self, config, &[Reserve]).await,
             Self::Checkout => peers::measure(self, config, &[Checkout]).await,
             Self::Launch => peers::measure(self, config, &[Launch, SoldOut]).await,
-            Self::RealDisk => peers::measure(self, config, &[Reserve, Checkout, Launch, SoldOut]).await,
-            Self::Pipelined => peers::measure(self, config, &[Reserve, Checkout, SoldOut]).await,
+            Self::RealDisk | Self::Pipelined => {
+                peers::measure(self, config, &[Reserve, Checkout, Launch, SoldOut]).await
+            }
             Self::Read => requests::read::measure(config).await,
             Self::Order => requests::order::measure(config).await,
             Self::Sdks => requests::sdks::measure(config).await,
@@ -138,6 +143,7 @@ impl Part {
             Self::Books => requests::books::measure(config).await,
             Self::Expiry => expiry::measure(config).await,
             Self::Chain => chain::measure(config).await,
+            Self::Sweep => sweep::measure(config).await,
             Self::Trading => trading::measure(config).await,
             Self::Threads => requests::threads::measure(config).await,
             Self::Batch => requests::batch::measure(config).await,

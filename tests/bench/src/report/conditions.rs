@@ -25,10 +25,10 @@ pub fn of_part(summary: &Summary) -> String {
     format!("{}; {}.", commit_and_machine(summary), setup(summary))
 }
 
-/// States the conditions of `parts` in these builds, with one paragraph for each commit and machine that they come from.
-pub fn of_parts(parts: &[Part], builds: &[Summaries]) -> String {
+/// States the conditions of `parts`, with one paragraph for each commit and machine that they come from.
+pub fn of_parts(parts: &[Part], summaries: &Summaries) -> String {
     let mut runs: BTreeMap<String, BTreeMap<String, Vec<String>>> = BTreeMap::new();
-    for (part, summaries) in builds.iter().flat_map(|build| parts.iter().map(move |&part| (part, build))) {
+    for &part in parts {
         let Some(summary) = summaries.part(part) else { continue };
         let setups = runs.entry(commit_and_machine(summary)).or_default();
         setups.entry(setup(summary)).or_default().push(format!("`{}`", part.name()));

@@ -67,6 +67,7 @@ impl Report {
                 Part::Chain => {
                     format!("{}\n{}", table::ratios(&figures.ratios), chain::Days::new(summary).phases())
                 }
+                Part::Sweep => format!("{}\n{}", overview::sweep(summary), table::all(figures)),
                 _ => table::all(figures),
             };
             println!("\n{}: {}\n{tables}", figures.part.name(), conditions::of_part(summary));
@@ -107,38 +108,28 @@ fn render(out: &Path) -> Result<()> {
 /// The files that depend on the summaries under `out`, with what they should contain.
 fn rendered(out: &Path) -> Result<Vec<(PathBuf, String)>> {
     use Part::*;
-    let builds = Build::ALL.map(|build| Summaries::read(&out.join(DIRECTORY), build));
-    let [plain, _] = &builds;
+    let plain = &Summaries::read(&out.join(DIRECTORY));
     let days = plain.part(Chain).map(chain::Days::new);
     let or_missing = |text: Option<String>| text.unwrap_or_else(|| table::NOT_MEASURED.to_owned());
     let main = [
-        ("speedups", overview::speedups(&builds)),
+        ("speedups", overview::speedups(plain)),
         ("latencies", overview::latencies(plain)),
-        ("conditions", conditions::of_parts(&[RealDisk, Reserve, Checkout, Launch], &builds)),
+        ("conditions", conditions::of_parts(&[RealDisk, Pipelined, Reserve, Checkout, Launch], plain)),
     ];
     let method = [
         ("trials", overview::trials(plain)),
         ("chain", or_missing(days.as_ref().map(chain::Days::phases))),
         ("costs", overview::costs(plain)),
         ("sdks", overview::sdks(plain)),
-        (
-            "conditions",
-            conditions::of_parts(&[Chain, Read, Order, Refusal, Expiry, Trading, Sdks], &builds[..1]),
-        ),
+        ("conditions", conditions::of_parts(&[Chain, Read, Order, Refusal, Expiry, Trading, Sdks], plain)),
     ];
-    // A constant that has only been measured with the profile-guided build is better than none.
-    let any = Summaries::read(&out.join(DIRECTORY), Build::Plain)
-        .or(Summaries::read(&out.join(DIRECTORY), Build::Guided));
     let sizing = [
         ("sizing-chain", or_missing(days.as_ref().map(chain::Days::sizing))),
-        ("sizing-year", sizing::Measured(&any).year_block()),
-        ("sizing", sizing::Measured(&any).block()),
+        ("sizing-year", sizing::Measured(plain).year_block()),
+        ("sizing", sizing::Measured(plain).block()),
         (
             "conditions",
-            conditions::of_parts(
-                &[Chain, Trading, Read, Expiry, Threads, Batch, Budget, Growth],
-                std::slice::from_ref(&any),
-            ),
+            conditions::of_parts(&[Chain, Trading, Read, Expiry, Threads, Batch, Budget, Growth], plain),
         ),
     ];
     let mut files = Vec::new();
@@ -153,10 +144,10 @@ fn rendered(out: &Path) -> Result<Vec<(PathBuf, String)>> {
     // The README is outside `out`, so it is changed only if it asks for the table.
     let readme = out.join("../README.md");
     if let Some(page) = fs::read_to_string(&readme).ok().filter(|page| marks::has_block(page, "headline")) {
-        files.push((readme, marks::fill(page, &[("headline", overview::headline(&builds))])?));
+        files.push((readme, marks::fill(page, &[("headline", overview::headline(plain))])?));
     }
     let chart = |theme: svg::Theme| {
-        (out.join(format!("{DIRECTORY}/peers-{}.svg", theme.name)), svg::chart(&builds, &theme))
+        (out.join(format!("{DIRECTORY}/peers-{}.svg", theme.name)), svg::chart(plain, &theme))
     };
     files.extend(svg::THEMES.map(chart));
     Ok(files)
@@ -188,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_saves_its_build_without_samples_or_goals() {
+    fn a_run_is_saved_without_samples_or_goals() {
         let series = |name: &str, values: [f64; 3]| Series {
             samples: values.map(Sample::of).into(),
             ..Series::new(name, "/s")
@@ -201,12 +192,12 @@ mod tests {
         let out = tempfile::tempdir().unwrap();
         fs::create_dir(out.path().join(DIRECTORY)).unwrap();
         fs::write(out.path().join("performance/reserve.json"), "an unreadable leftover").unwrap();
-        Report { machine: summary.machine.clone(), build: Build::Guided, parts: vec![(figures, summary)] }
+        Report { machine: summary.machine.clone(), build: Build::Plain, parts: vec![(figures, summary)] }
             .write(out.path())
             .unwrap();
 
         let read = |file| fs::read_to_string(out.path().join(file)).unwrap();
-        let saved: Value = serde_json::from_str(&read("performance/real-disk-guided.json")).unwrap();
+        let saved: Value = serde_json::from_str(&read("performance/real-disk.json")).unwrap();
         assert_eq!(
             saved["series"]["launch, Holdfast"],
             json!({"unit": "/s", "samples": 3, "min": 2.0, "median": 4.0, "max": 8.0})
@@ -215,11 +206,11 @@ mod tests {
             saved["ratios"],
             json!({"launch, Holdfast / launch, Valkey": {"min": 1.0, "median": 2.0, "max": 4.0}})
         );
-        let raw: Value = serde_json::from_str(&read("performance/raw/real-disk-guided.json")).unwrap();
+        let raw: Value = serde_json::from_str(&read("performance/raw/real-disk.json")).unwrap();
         assert_eq!(raw["series"][0]["samples"][0]["value"], 8.0);
         let page = read("performance.md").replace(' ', "");
         assert!(
-            page.contains("Valkey|notmeasuredyet|2.00(1.00–4.00)|") && !page.contains("missed"),
+            page.contains("Valkey|2.00(1.00–4.00)|notmeasuredyet|") && !page.contains("missed"),
             "{page}"
         );
     }

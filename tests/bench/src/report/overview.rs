@@ -1,10 +1,10 @@
 //! Generates the tables of the README and of the pages about speed, labelled for a reader who does not know the benchmark.
 
-use super::summary::{Build, Summaries};
+use super::summary::{Summaries, Summary};
 use super::table::{NOT_MEASURED, cell, figure, median_and_range, table};
 use crate::parts::peers::{HOLDFAST, POSTGRES, VALKEY, series_name};
 use crate::parts::requests::{order, read, refusal};
-use crate::parts::{Part, expiry, trading};
+use crate::parts::{Part, expiry, sweep, trading};
 use crate::peers::Workload;
 use crate::stats::Spread;
 
@@ -41,34 +41,46 @@ fn spread_cell(spread: Option<Spread>) -> String {
     spread.map_or_else(|| NOT_MEASURED.to_owned(), median_and_range)
 }
 
-/// The README's table: median speedups on disk, with the profile-guided build's in parentheses.
-pub fn headline([plain, guided]: &[Summaries; 2]) -> String {
+/// The README's table: median speedups on disk, with those of pipelining clients in parentheses.
+pub fn headline(summaries: &Summaries) -> String {
     let rows = WORKLOADS.map(|(workload, label, _)| {
         let cells = [POSTGRES, VALKEY].map(|peer| {
-            let of = |build| {
-                let speedup = speedup(build, Part::RealDisk, workload, peer);
-                speedup.map_or_else(|| NOT_MEASURED.to_owned(), |spread| format!("{:.1}×", spread.median))
+            let of = |part| {
+                speedup(summaries, part, workload, peer).map(|spread| format!("{:.1}×", spread.median))
             };
-            format!("{} ({})", of(plain), of(guided))
+            let [single, pipelined] =
+                [Part::RealDisk, Part::Pipelined].map(|part| of(part).unwrap_or(NOT_MEASURED.to_owned()));
+            format!("{single} ({pipelined})")
         });
         [&[label.to_owned()][..], &cells].concat()
     });
     table(["Holdfast's speed against", POSTGRES, VALKEY].map(str::to_owned).into(), rows.into())
 }
 
-/// Every speedup with its range, on disk and in memory, for both builds.
-pub fn speedups(builds: &[Summaries; 2]) -> String {
+/// Every speedup with its range.
+pub fn speedups(summaries: &Summaries) -> String {
     let mut rows = Vec::new();
     for (workload, label, in_memory) in WORKLOADS {
         for peer in [POSTGRES, VALKEY] {
-            let cells = [Part::RealDisk, in_memory]
-                .map(|part| builds.each_ref().map(|build| spread_cell(speedup(build, part, workload, peer))));
-            rows.push([&[format!("{label}, {peer}")], cells.as_flattened()].concat());
+            let cells = [Part::RealDisk, Part::Pipelined, in_memory]
+                .map(|part| spread_cell(speedup(summaries, part, workload, peer)));
+            rows.push([&[format!("{label}, {peer}")][..], &cells].concat());
         }
     }
-    let columns =
-        ["disk", "tmpfs"].map(|place| Build::ALL.map(|build| format!("{place}, {}", build.label())));
-    table([&[String::new()], columns.as_flattened()].concat(), rows)
+    table(["", "single requests", "pipelined", "single requests, tmpfs"].map(str::to_owned).into(), rows)
+}
+
+/// The steps whose time grows most against their result.
+pub fn sweep(summary: &Summary) -> String {
+    let mut steps = Vec::from_iter(
+        summary.series.iter().filter_map(|(name, it)| Some((name, it, *it.beside.get(sweep::EXCESS)?))),
+    );
+    steps.sort_by(|(.., left), (.., right)| right.total_cmp(left));
+    let rows = steps.into_iter().take(sweep::REPORTED).map(|(name, series, excess)| {
+        let [small, growth] = [sweep::SMALL, sweep::RESULT_GROWTH].map(|key| series.beside.get(key).copied());
+        vec![format!("`{name}`"), cell(small), figure(series.spread.median), cell(growth), figure(excess)]
+    });
+    table(["step", "ms", "ms, larger", "its data grows", "ratio"].map(str::to_owned).into(), rows.collect())
 }
 
 /// The latencies of each system on disk.

@@ -26,8 +26,6 @@ pub enum Build {
 }
 
 impl Build {
-    pub const ALL: [Self; 2] = [Self::Plain, Self::Guided];
-
     pub fn label(self) -> &'static str {
         match self {
             Self::Plain => "plain",
@@ -116,25 +114,19 @@ impl SeriesSummary {
     }
 }
 
-/// The saved summaries of one build, including those of earlier runs.
+/// The saved summaries of the plain build, including those of earlier runs.
 pub struct Summaries(Vec<(Part, Summary)>);
 
 impl Summaries {
     /// Reads the summaries in `directory`. An unreadable file is reported and skipped, so that a leftover cannot fail a finished run.
-    pub fn read(directory: &Path, build: Build) -> Self {
+    pub fn read(directory: &Path) -> Self {
         let read = |&part: &Part| {
-            let file = Some(directory.join(build.file_of(part))).filter(|file| file.exists())?;
+            let file = Some(directory.join(Build::Plain.file_of(part))).filter(|file| file.exists())?;
             let text = fs::read_to_string(&file).during(file.display());
             let summary = text.and_then(|text| serde_json::from_str(&text).during(file.display()));
             Some((part, summary.inspect_err(|error| eprintln!("ignored {error}; measure it again")).ok()?))
         };
         Self(Part::value_variants().iter().filter_map(read).collect())
-    }
-
-    /// These summaries, and those of `others` for the parts that are missing.
-    pub fn or(mut self, others: Self) -> Self {
-        self.0.extend(others.0);
-        self
     }
 
     pub fn part(&self, part: Part) -> Option<&Summary> {
@@ -157,7 +149,7 @@ impl Summary {
     /// Summarises `figures` with the machine and settings of a published run.
     pub fn example(figures: &Figures) -> Self {
         let published: Self =
-            serde_json::from_str(include_str!("../../../../docs/performance/launch-guided.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../docs/performance/launch.json")).unwrap();
         Self::new(published.machine, published.settings, figures)
     }
 }

@@ -1,7 +1,7 @@
-//! Draws the chart of the three systems on disk. Each build has a column with its own run's figures, and each workload a group of bars.
+//! Draws the chart of the three systems on disk. Single and pipelined requests each have a column, and each workload a group of bars.
 
 use super::overview::WORKLOADS;
-use super::summary::{Build, Summaries};
+use super::summary::Summaries;
 use super::table::figure;
 use crate::parts::Part;
 use crate::parts::peers::{HOLDFAST, POSTGRES, VALKEY, series_name};
@@ -21,6 +21,7 @@ pub const THEMES: [Theme; 2] = [
     Theme { name: "dark", text: "#e6edf3", own: "#3f86bd", other: "#5b636d" },
 ];
 
+const COLUMNS: [(Part, &str); 2] = [(Part::RealDisk, "single requests"), (Part::Pipelined, "pipelined")];
 const SYSTEMS: [&str; 3] = [HOLDFAST, VALKEY, POSTGRES];
 /// The refusals after a sell-out are left to the table.
 const SHOWN_WORKLOADS: usize = 3;
@@ -31,18 +32,16 @@ const ROW: f64 = 22.0;
 const BAR: f64 = 16.0;
 
 /// A bar is a median, and its whisker the range. The bars of one workload have one scale.
-pub fn chart(builds: &[Summaries; 2], theme: &Theme) -> String {
+pub fn chart(summaries: &Summaries, theme: &Theme) -> String {
     let left = |column: usize| LABELS + COLUMN * column as f64;
     let mut elements = Vec::new();
-    for (column, build) in Build::ALL.into_iter().enumerate() {
-        elements.push(text(left(column), 0.0, "font-weight=\"bold\"", &format!("{} build", build.label())));
+    for (column, (_, label)) in COLUMNS.into_iter().enumerate() {
+        elements.push(text(left(column), 0.0, "font-weight=\"bold\"", label));
     }
     let mut top = ROW;
     for &(workload, label, _) in &WORKLOADS[..SHOWN_WORKLOADS] {
         let rates = SYSTEMS.map(|system| {
-            builds
-                .each_ref()
-                .map(|build| Some(build.series(Part::RealDisk, &series_name(workload, system))?.spread))
+            COLUMNS.map(|(part, _)| Some(summaries.series(part, &series_name(workload, system))?.spread))
         });
         let most = rates.iter().flatten().flatten().map(|spread| spread.max).fold(1.0, f64::max);
         elements.push(text(0.0, top, "font-weight=\"bold\"", &format!("{label}, per second")));
@@ -61,7 +60,7 @@ pub fn chart(builds: &[Summaries; 2], theme: &Theme) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {top}\" font-family=\"sans-serif\" font-size=\"13\" \
          fill=\"{}\">\n{}\n</svg>\n",
-        left(builds.len()),
+        left(COLUMNS.len()),
         theme.text,
         elements.join("\n")
     )
@@ -88,10 +87,12 @@ mod tests {
     use crate::rounds::single_value;
 
     #[test]
-    fn both_builds_share_a_workloads_scale() {
-        let run =
-            |rate| Summaries::example([(Part::RealDisk, vec![single_value("launch, Holdfast", "/s", rate)])]);
-        let plot = chart(&[run(500.0), run(1000.0)], &THEMES[0]);
+    fn both_columns_share_a_workloads_scale() {
+        let run = |part, rate| (part, vec![single_value("launch, Holdfast", "/s", rate)]);
+        let plot = chart(
+            &Summaries::example([run(Part::RealDisk, 500.0), run(Part::Pipelined, 1000.0)]),
+            &THEMES[0],
+        );
         assert!(plot.contains("width=\"135.0\"") && plot.contains("width=\"270.0\""), "{plot}");
         assert_eq!(plot.matches("<rect").count(), 2);
     }

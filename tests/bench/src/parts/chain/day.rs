@@ -41,7 +41,7 @@ pub struct Day<'a> {
 
 impl<'a> Day<'a> {
     pub async fn start(config: &'a RunConfig, size: Size, figures: &'a mut Figures) -> Result<Self> {
-        let site = Site::start(config, size).await?;
+        let site = Site::start(config, size, async |_| Ok(())).await?;
         record(figures, size.stores, "the sync service's first view", "s", Sample::of(site.view_seconds));
         until_idle(&Vec::from_iter(servers(&site).iter().map(|server| server.pid))).await;
         Ok(Self { web: None, agents: None, phones: None, site, size, dir: &config.dir, figures })

@@ -9,8 +9,8 @@ mod requests;
 mod shelves;
 pub mod site;
 mod traffic;
-mod wire;
-mod workload;
+pub mod wire;
+pub mod workload;
 
 use clap::{Args, ValueEnum, value_parser};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};

@@ -41,13 +41,19 @@ pub struct Site {
 }
 
 impl Site {
-    pub async fn start(config: &RunConfig, size: Size) -> Result<Self> {
+    /// `add_history` runs once the rows exist, and must leave their quantities as they were.
+    pub async fn start(
+        config: &RunConfig,
+        size: Size,
+        add_history: impl AsyncFnOnce(&Client) -> Result<()>,
+    ) -> Result<Self> {
         let began = Instant::now();
         let done = |what| eprintln!("  {} stores: {what} after {:.0?}", size.stores, began.elapsed());
         let mut cluster = Holdfast::start(config, 0, 1).await?;
         let (client, shelves) = (cluster.client()?, Shelves::new(&size));
         let admin = Caller { http: cluster.http(), accepts_gzip: false };
         create_rows(&client, &size, &shelves).await.during("rows")?;
+        add_history(&client).await.during("the history")?;
         done("rows");
         create_open_work(&client, &size, &shelves).await.during("open work")?;
         done("open work");

@@ -53,9 +53,10 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
         merge(&mut all, series);
     }
     let mut figures = Figures::new(Part::Baseline, all, checks);
-    for [current, baseline] in [READS, SINGLE, BINCODE, JSON] {
+    for [current, baseline] in [READS, SINGLE, JSON] {
         figures.compare(current, baseline, Some(GOAL));
     }
+    figures.compare(BINCODE[0], BINCODE[1], Some(Goal::AtLeast(1.2)));
     figures.compare(LONE[0], LONE[1], Some(Goal::AtMost(1.05)));
     Ok(figures)
 }

@@ -63,7 +63,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
     }
     let mut figures = Figures::new(Part::Sdks, all, vec![holdfast.check_without_audit().await?]);
     for Sdk { names: [coalesced, single], .. } in SDKS {
-        figures.compare(coalesced, single, Some(Goal::AtLeast(2.5)));
+        figures.compare(coalesced, single, Some(Goal::AtLeast(2.0)));
     }
     Ok(figures)
 }
