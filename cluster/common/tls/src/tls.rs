@@ -212,7 +212,9 @@ impl Tls {
 #[expect(deprecated, reason = "ring has no post-quantum key exchange, but aws-lc takes minutes to compile")]
 #[must_use]
 pub fn provider() -> Arc<CryptoProvider> {
-    Arc::new(ring::default_provider())
+    // The library prefers P-384, whose key exchange takes milliseconds, so that a burst of new connections would overload a server.
+    let kx_groups = vec![ring::kx_group::X25519, ring::kx_group::SECP256R1, ring::kx_group::SECP384R1];
+    Arc::new(CryptoProvider { kx_groups, ..ring::default_provider() })
 }
 
 /// The TLS versions for client connections. Clients may be older software, so TLS 1.2 is allowed as well.
@@ -235,5 +237,13 @@ pub(crate) fn server_name(address: &str) -> io::Result<ServerName<'static>> {
     match IpAddr::try_from(plain) {
         Ok(ip) => Ok(ServerName::IpAddress(ip)),
         Err(_) => ServerName::try_from(plain.to_owned()).map_err(|_| wrong()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn clients_offer_x25519_first() {
+        assert_eq!(super::provider().kx_groups[0].name(), rustls::NamedGroup::X25519);
     }
 }
