@@ -185,3 +185,38 @@ pub fn one_each<T>(decoded: Result<Vec<T>, impl std::fmt::Display>, count: usize
         Err(error) => Err(format!("cannot decode the coalesced response: {error}")),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::sleep;
+
+    use super::*;
+
+    const COMMIT: Duration = Duration::from_millis(50);
+
+    fn enter(queue: &Arc<CoalescingQueue<u8, u8>>, item: u8) -> Turn<'_, u8, u8> {
+        let echo = |items| async {
+            sleep(COMMIT).await;
+            items
+        };
+        queue.enter(("node".to_owned(), None), || item, |_| echo)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_lane_is_busy_until_its_last_batch_has_ended() {
+        let queue = Arc::default();
+        let alone = enter(&queue, 0);
+        assert!(matches!(alone, Turn::Single(Some(_))));
+        let Turn::Queued(first) = enter(&queue, 1) else { panic!("a plain request is in flight") };
+        drop(alone);
+
+        sleep(COMMIT / 2).await;
+        let Turn::Queued(second) = enter(&queue, 2) else { panic!("a batch is in flight") };
+        let entered = tokio::time::Instant::now();
+        assert_eq!((first.await, second.await), (Ok(1), Ok(2)));
+        assert!(entered.elapsed() <= COMMIT + MAX_WAIT, "the slow batch held up the next");
+
+        sleep(MAX_WAIT).await;
+        assert!(matches!(enter(&queue, 3), Turn::Single(Some(_))));
+    }
+}
