@@ -7,7 +7,7 @@ use crate::audit_log::{Change, action};
 use crate::problem::ErrorCode::{self, *};
 use crate::wire::route::STOCK;
 use crate::wire::route::Scope::AllStores;
-use crate::wire::write::BodyRule::Absent;
+use crate::wire::write::BodyRule::{Absent, Replacement};
 use crate::wire::write::{Visitor, Write, route};
 use crate::{
     CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPatch, ItemMerge, NewLaunch,
@@ -42,6 +42,7 @@ pub const PUT_CATALOG_ITEM: Write<ItemId, CatalogEntry, CatalogItem> =
     route("PUT", "/catalog/{itemId}", STOCK, AllStores)
         .label("catalog")
         .batch_op("putCatalogItem")
+        .body(Replacement)
         .summary("putCatalogItem", "Create or replace an item's catalog entry")
         .responds("The entry.")
         .refuses(&[ENTRY_REFUSALS])
@@ -142,6 +143,7 @@ pub const RESUME_SALE: Write<ItemId, Retire, CatalogItem> =
 pub const SET_LAUNCH: Write<ItemId, NewLaunch, CatalogItem> =
     route("PUT", "/catalog/{itemId}/launch", STOCK, AllStores)
         .label("catalog/launch")
+        .body(Replacement)
         .summary("setLaunch", "Give an item a timed start and a limit per owner")
         .responds("The item's entry.")
         .refuses(&[&[UnknownItem, CatalogFull, VersionConflict]])

@@ -17,7 +17,7 @@ impl Visitor for Document {
             operation = operation.query::<u64>("ifVersion", &about);
         }
         operation = match route.body {
-            BodyRule::Required | BodyRule::Array => operation.takes::<B>(),
+            BodyRule::Required | BodyRule::Replacement | BodyRule::Array => operation.takes::<B>(),
             BodyRule::Optional | BodyRule::OptionalCheckedFirst => operation.may_take::<B>(),
             BodyRule::Absent | BodyRule::AbsentCheckedFirst => {
                 operation.refuses(&[ErrorCode::UnsupportedMediaType])

@@ -57,6 +57,8 @@ impl<T> Schema for T {}
 pub enum BodyRule {
     /// An object.
     Required,
+    /// An object that replaces a record, and has no required member. Reading a missing body as `{}` would erase the record.
+    Replacement,
     /// An object, or nothing.
     Optional,
     /// Nothing, so the OpenAPI document shows no body.

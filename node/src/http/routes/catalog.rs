@@ -245,13 +245,8 @@ async fn entry(
 }
 
 async fn put(State(app): State<App>, path: RawPathParams, request: BufferedRequest) -> HandlerResult {
-    let item = path_ids(&path)?;
-    // Other routes read no body as `{}`, which here would erase the entry.
-    if request.body.trim_ascii().is_empty() {
-        let detail = "the body is missing; send {} for an entry without a name, codes or components";
-        return Err(malformed(detail).into());
-    }
-    let submission = request.submission(&writes::PUT_CATALOG_ITEM, item, request.json()?)?;
+    let (item, entry) = request.decode(&writes::PUT_CATALOG_ITEM, path_ids(&path))?;
+    let submission = request.submission(&writes::PUT_CATALOG_ITEM, item, entry)?;
     Ok(execute(&app, &request, submission, |submitted| outcome(&app, &submitted, false)).await)
 }
 

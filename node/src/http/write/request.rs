@@ -94,7 +94,12 @@ impl BufferedRequest {
         ids: Result<I, Problem>,
     ) -> Result<(I, B), Problem> {
         match write.route.body {
-            BodyRule::Required | BodyRule::Optional | BodyRule::Absent => Ok((ids?, self.json()?)),
+            BodyRule::Replacement if self.body.trim_ascii().is_empty() => {
+                ids.and(Err(malformed("the body is missing; send {} to clear every field")))
+            }
+            BodyRule::Required | BodyRule::Replacement | BodyRule::Optional | BodyRule::Absent => {
+                Ok((ids?, self.json()?))
+            }
             BodyRule::OptionalCheckedFirst | BodyRule::AbsentCheckedFirst => {
                 let body = self.json()?;
                 Ok((ids?, body))

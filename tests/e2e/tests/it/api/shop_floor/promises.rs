@@ -152,7 +152,9 @@ async fn invalid_requests_name_their_cause() {
     let (order, delivery) = (format!("/orders/{}", shop.paid_order(1).await), shop.delivery(1).await);
     let [edit, cancel] = ["lines", "cancel"].map(|step| format!("{order}/{step}"));
     let forced_group = json!([{"groupId": "G", "itemId": "A", "qty": 1, "force": true}]);
-    shop.node.send(Method::PUT, "/catalog/A", &[], None).await.expect_problem(400, "malformed");
+    for record in ["/catalog/A", "/catalog/A/launch"] {
+        shop.node.send(Method::PUT, record, &[], None).await.expect_problem(400, "malformed");
+    }
     let codes = Vec::from_iter((0..65).map(|number| json!({"code": format!("c{number}")})));
     for (method, path, body, cause) in [
         (Method::POST, "/holds", json!({"lines": lines("S1", 1), "acceptUntil": "Friday"}), "acceptUntil"),
