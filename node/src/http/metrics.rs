@@ -1,6 +1,6 @@
 //! Renders the node's metrics in the Prometheus format for `GET /metrics`.
 //!
-//! Every node reports the cluster-wide figures (holds, refusals, the ledger) from the state that it has applied. An alert
+//! Every node reports the cluster-wide figures (holds, the ledger) from the state that it has applied. An alert
 //! or a panel must therefore take their maximum across nodes, not their sum.
 
 use std::collections::BTreeMap;
