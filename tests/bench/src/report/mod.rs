@@ -116,12 +116,14 @@ fn rendered(out: &Path) -> Result<Vec<(PathBuf, String)>> {
         ("latencies", overview::latencies(plain)),
         ("conditions", conditions::of_parts(&[RealDisk, Pipelined, Reserve, Checkout, Launch], plain)),
     ];
+    let costs = [Chain, Sweep, Read, Order, Refusal, CountList, Lots, Books, Expiry, Trading, Sdks];
     let method = [
         ("trials", overview::trials(plain)),
         ("chain", or_missing(days.as_ref().map(chain::Days::phases))),
+        ("sweep", or_missing(plain.part(Sweep).map(overview::sweep))),
         ("costs", overview::costs(plain)),
         ("sdks", overview::sdks(plain)),
-        ("conditions", conditions::of_parts(&[Chain, Read, Order, Refusal, Expiry, Trading, Sdks], plain)),
+        ("conditions", conditions::of_parts(&costs, plain)),
     ];
     let sizing = [
         ("sizing-chain", or_missing(days.as_ref().map(chain::Days::sizing))),
