@@ -14,7 +14,8 @@ use reqwest::header::HeaderValue;
 use tokio::sync::{Notify, oneshot};
 use tokio::task::JoinSet;
 
-/// How long queued calls wait for the batch in flight. It is about a commit on a local network.
+/// How long queued calls wait for each batch in flight. It is about a commit on a local network. The waits add up, because each batch
+/// needs a connection, and a node that is slow to respond would get slower with every handshake.
 const MAX_WAIT: Duration = Duration::from_millis(2);
 
 /// The key of one queue: a node's address and a credential. Items with different credentials cannot share a request.
@@ -132,7 +133,8 @@ impl<T: Send + 'static, A: Send + 'static> Drainer<T, A> {
                 continue;
             }
             in_flight.spawn(respond(send(items), callers));
-            let _ = tokio::time::timeout(MAX_WAIT, in_flight.join_next()).await;
+            let wait = MAX_WAIT * u32::try_from(in_flight.len()).unwrap_or(u32::MAX);
+            let _ = tokio::time::timeout(wait, in_flight.join_next()).await;
         }
     }
 
@@ -218,5 +220,23 @@ mod tests {
 
         sleep(MAX_WAIT).await;
         assert!(matches!(enter(&queue, 3), Turn::Single(Some(_))));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stalled_node_gets_few_requests() {
+        let (queue, requests) = (Arc::<CoalescingQueue<(), ()>>::default(), Arc::new(Mutex::new(0)));
+        let stall = |_: &Lane| {
+            let requests = requests.clone();
+            move |_| {
+                *requests.lock() += 1;
+                std::future::pending()
+            }
+        };
+        let mut calls = Vec::new();
+        for _ in 0..1000 {
+            calls.push(queue.enter(("node".to_owned(), None), || (), stall));
+            sleep(MAX_WAIT).await;
+        }
+        assert!((30..=50).contains(&*requests.lock()), "{requests:?}");
     }
 }
