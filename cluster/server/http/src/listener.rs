@@ -17,11 +17,12 @@ use holdfast_tls::Tls;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tower::{Service, ServiceExt};
 
 use crate::connection::arrival::{CloseAware, PauseDetector};
 use crate::connection::fair_share::FairShare;
+use crate::connection::handshake_queue::HandshakeQueue;
 use crate::connection::serve_connection;
 use crate::connection::tls_handshake::accept_tls;
 use crate::connection::write_timeout::WriteTimeout;
@@ -80,6 +81,7 @@ pub async fn serve<S>(
     let (stop_all, stops) = watch::channel(false);
     let share = Arc::new(FairShare::default());
     let pauses = PauseDetector::start(&share);
+    let handshakes = Arc::new(HandshakeQueue::new());
     tokio::pin!(stop);
     loop {
         let (stream, client) = tokio::select! {
@@ -99,7 +101,6 @@ pub async fn serve<S>(
                 continue;
             }
         };
-        let stream = WriteTimeout::new(stream, limits.stall);
         let (service, answers, stops) = (service.clone(), answers.clone(), stops.clone());
         let pauses = pauses.clone();
         let answer = move |mut request: Request| {
@@ -115,15 +116,21 @@ pub async fn serve<S>(
             }
         };
         let Some(tls) = tls.clone() else {
+            let stream = WriteTimeout::new(stream, limits.stall);
             share.spawn(CLIENT_ADDRESS.scope(client, async move {
                 serve_connection(stream, stops, limits.http1_fast_path, answer).await;
                 drop(permit);
             }));
             continue;
         };
+        let (handshakes, accepted_at) = (handshakes.clone(), Instant::now());
         share.spawn(CLIENT_ADDRESS.scope(client, async move {
+            let handshake = async {
+                handshakes.admit(&stream, accepted_at).await.then_some(())?;
+                accept_tls(&tls, WriteTimeout::new(stream, limits.stall)).await.ok()?
+            };
             // The connection is dropped if the TLS handshake fails or times out.
-            if let Ok(Ok(Some(stream))) = timeout(IDLE_LIMIT, accept_tls(&tls, stream)).await {
+            if let Ok(Some(stream)) = timeout(IDLE_LIMIT, handshake).await {
                 serve_connection(stream, stops, limits.http1_fast_path, answer).await;
             }
             drop(permit);

@@ -112,6 +112,11 @@ impl CloseAware {
         let peer_closed = Arc::new(AtomicBool::new(false));
         Ok((Self { stream, peer_closed: peer_closed.clone() }, peer_closed))
     }
+
+    /// Waits until there is something to read, and returns whether the peer is still connected.
+    pub(crate) async fn is_open_when_readable(&self) -> bool {
+        self.stream.ready(Interest::READABLE).await.is_ok_and(|readiness| !readiness.is_read_closed())
+    }
 }
 
 impl AsyncRead for CloseAware {

@@ -6,6 +6,7 @@
 
 pub mod arrival;
 pub mod fair_share;
+pub mod handshake_queue;
 pub mod http1_fast_path;
 pub mod tls_handshake;
 pub mod write_timeout;
