@@ -164,7 +164,8 @@ run_default_tests() {
 run_rust_tests_of() {
   local package packages=(--package holdfast-workspace-hack) filter=()
   for package in $(packages_of "$1"); do packages+=(--package "$package"); done
-  [ -z "$short" ] || filter=(-- --skip full_length:: --skip new_chain::)
+  [ -z "$short" ] || filter=(-- --skip full_length::)
+  [ "$short:$1" != 1:browser ] || filter+=(compatibility:: navigation:: store_day:: twelve_jobs::)
   step "$1" run_tests "${packages[@]}" --tests ${filter[@]+"${filter[@]}"}
 }
 
